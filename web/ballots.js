@@ -19,7 +19,7 @@ function ballotsCard({ ballots, outcome, jury }) {
     one.odds > 0 ? figure(one.odds) : '–']);
   return card('ballots', 'Ballots', table(['Member', 'Vote', 'Odds'], rows),
     hint(ballots.length < jury.members && `${jury.members - ballots.length} of ${jury.members} members cast none in time. `,
-      'Odds of 100 say that the member is this sure and wrong in at most 1 case in 100.'));
+      'Odds of 100 say that the member is this sure and wrong in at most 1 case in 100, if new cases are like its known ones.'));
 }
 
 /** @param {Question} question */

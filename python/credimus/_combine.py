@@ -30,6 +30,7 @@ class Cases(Rows[Case]):
 
     Attributes:
         one_in: At most one case in so many gets a wrong verdict, whatever fewer than a third of the members do.
+            This assumes that new cases are like the known ones.
         answers: The place of each outcome among the `hypotheses`; -1 if the case is undecided.
         odds: Those that a majority has reached in each case.
         ballots: How many members voted or abstained in each.

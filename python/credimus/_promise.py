@@ -68,7 +68,9 @@ class Textbook(Struct, frozen=True):
 
 
 class Jury(Struct, frozen=True):
-    """How a case of a calibrated jury stands. At most one case in `one_in` gets a wrong verdict.
+    """How a case of a calibrated jury stands.
+
+    At most one case in `one_in` gets a wrong verdict, if new cases are like the known ones.
 
     Attributes:
         by_class: That holds within each true class.

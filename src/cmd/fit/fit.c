@@ -37,7 +37,8 @@ enum { FIT_SCALE = 9 };
 
 static const struct option_spec options[] = {
     {"answers", "FILE", "the known answers, unless the votes come with a column \"truth\"", 0},
-    {"one-in", "K", "try a calibrated jury, in which at most 1 case in K gets a wrong verdict", 0},
+    {"one-in", "K",
+     "try a calibrated jury, in which at most 1 case in K gets a wrong verdict, if cases are like the known ones", 0},
     {"by-class", NULL, "for a calibrated jury: the bound holds within each true class", 0},
     {"output", "FILE", "write the terms, for `credimus topic propose --terms`", 'o'},
     {"hypotheses", "A,B,...", "the jury's answers (default: as the first file has them)", 0},

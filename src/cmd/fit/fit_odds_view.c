@@ -1,4 +1,5 @@
 /* The report on a calibrated jury (cmd/fit/fit_odds.h), for people. */
+#include "belief/promise_words.h"
 #include "cmd/client/client.h"
 #include "cmd/fit/fit_odds.h"
 #include "cmd/terminal/screen.h"
@@ -68,6 +69,7 @@ static void odds_view_choices(const json_t *report, const json_t *judges, const 
         odds_view_name(json_array_get(classes, h), "class");
         odds_view_score(report, json_array_get(classes, h), "");
     }
+    (void)puts("\n" PROMISE_CASES_ASSUMPTION);
     if (!is_exhaustive)
         (void)printf("\nThere are too many sets of liars to try all, so others may do a little more harm.\n");
 }

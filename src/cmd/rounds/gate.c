@@ -20,7 +20,7 @@ static const struct option_spec options[] = {
     {"topic", "NAME", "the jury", 0},
     TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "the verdict that passes (default: pass)", 0},
-    {"one-in", "K", "require that at most 1 case in K gets a wrong verdict", 0},
+    {"one-in", "K", "require that at most 1 case in K gets a wrong verdict, if cases are like the known ones", 0},
     {"min-accuracy", "P", "require a track record which shows that at least this share of such verdicts is right", 0},
     {"min-probability", "P", "require at least this claimed probability, like 0.9", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},

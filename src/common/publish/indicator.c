@@ -126,7 +126,8 @@ static json_t *indicator_types(struct slice hypothesis) {
 static json_t *indicator_description(const struct indicator_verdict *verdict, uint32_t h) {
     char promise[PROMISE_SENTENCE_BYTES];
     if (verdict->one_in > 0)
-        return json_sprintf("%.*s, decided by a jury. %s Height %" PRIu64 " of chain %s.",
+        return json_sprintf("%.*s, decided by a jury. %s " PROMISE_CASES_ASSUMPTION " Height %" PRIu64
+                            " of chain %s.",
                             (int)verdict->hypotheses[h].bytes, (const char *)verdict->hypotheses[h].data,
                             promise_of_cases(verdict->one_in, false, 0, promise), verdict->height, verdict->chain);
     return json_sprintf(
