@@ -60,15 +60,20 @@ table.join(truth, on="id", how="anti").rename({"id": "subject"}).write_csv("/dev
 """
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+def parse_options(description: str) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=description)
     parser.add_argument("binary")
     parser.add_argument("--cases", type=int, nargs="+", default=[100_000, 1_000_000])
     parser.add_argument("--runs", type=int, default=5)
     options = parser.parse_args()
     if not shutil.which("time") or not importlib.util.find_spec("polars"):
-        print("skipping combine_models: apt-get install time; pip install numpy polars")
-        return
+        print(f"skipping {parser.prog}: apt-get install time; pip install numpy polars")
+        sys.exit()
+    return options
+
+
+def main() -> None:
+    options = parse_options(__doc__)
     with tempfile.TemporaryDirectory() as name:
         folder, answers = pathlib.Path(name), f"{name}/truth.csv"
         files = [f"{name}/m{i}.csv" for i in range(MODELS)]

@@ -29,6 +29,7 @@ const struct command *const commands[] = {
     &command_setup_undo,
     /* trying it out */
     &command_demo,
+    &command_spot_check,
     &command_combine,
     &command_quorum,
     &command_testnet_up,

@@ -32,6 +32,7 @@ foreach name, arguments : {
   'clone': [],
   'contents': [],
   'combine': [],
+  'spot_check': [],
   'damage': [],
   'days': [],
   'deltas': [],

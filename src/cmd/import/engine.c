@@ -6,7 +6,8 @@
 #include "cmd/terminal/screen.h"
 
 static void engine_note(void *context, char *sentence) {
-    const struct engine_run *run = context;
+    struct engine_run *run = context;
+    progress_clear(&run->progress);
     screen_clean(sentence);
     (void)fflush(stdout);
     (void)fprintf(stderr, "credimus %s: %s\n", run->invocation->command->name, sentence);

@@ -29,7 +29,12 @@ void progress_step(struct progress *progress, size_t bytes) {
     progress_at(progress, 0);
 }
 
-void progress_end(struct progress *progress) {
+void progress_clear(struct progress *progress) {
     if (progress->visible && progress->shown >= 0) (void)fputs("\r\x1b[K", stderr);
+    progress->shown = -1;
+}
+
+void progress_end(struct progress *progress) {
+    progress_clear(progress);
     progress->visible = false;
 }

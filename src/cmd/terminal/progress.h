@@ -20,5 +20,7 @@ void progress_at(struct progress *progress, size_t done);
 void progress_step(struct progress *progress, size_t bytes);
 /* Wipes the bar off the screen. */
 void progress_end(struct progress *progress);
+/* Makes room for a line. The next step draws the bar again. */
+void progress_clear(struct progress *progress);
 
 #endif

@@ -61,7 +61,7 @@ static struct case_row table_view_take_row(const struct verify_result *result, s
     struct slice text;
     MUST(certificate_next_case(rest, &text, &row));
     return (struct case_row){row.subject, row.is_decided ? result->belief.hypotheses[row.outcome] : slice_of(NULL, 0),
-                             row.odds, row.ballots};
+                             row.odds, row.ballots, .is_checked = false};
 }
 
 struct table_view_rows {

@@ -21,7 +21,7 @@ struct import_error {
 struct importer_ports {
     /* One sentence, which is not safe for a terminal. */
     void (*note)(void *context, char *sentence);
-    /* A total of 0 ends it. */
+    /* A total of 0 ends it. May be NULL without a member. */
     void (*progress)(void *context, const char *what, size_t done, size_t total);
     bool (*is_interrupted)(void);
     /* What a run came to, if results are JSON. Takes the reference. */
@@ -46,6 +46,10 @@ enum status importer_fail(struct importer *importer, enum status status, const c
 enum status importer_fail_as(struct importer *importer, const struct reply *reply, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 void importer_note(const struct importer *importer, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+static inline void importer_progress(const struct importer *importer, const char *what, size_t done, size_t total) {
+    if (importer->ports->progress != NULL) importer->ports->progress(importer->context, what, done, total);
+}
 
 static inline bool importer_is_interrupted(const struct importer *importer) {
     return importer->ports->is_interrupted();

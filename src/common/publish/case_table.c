@@ -19,10 +19,13 @@ static bool case_table_needs_quotes(struct slice text) {
 }
 
 void case_table_put_cell(FILE *out, struct slice text) {
-    if (text.bytes == 0) return;
+    if (text.bytes > 0) case_table_put_marked(out, text, case_table_needs_apostrophe(text));
+}
+
+void case_table_put_marked(FILE *out, struct slice text, bool has_apostrophe) {
     const bool is_quoted = case_table_needs_quotes(text);
     if (is_quoted) (void)putc_unlocked('"', out);
-    if (case_table_needs_apostrophe(text)) (void)putc_unlocked('\'', out);
+    if (has_apostrophe) (void)putc_unlocked('\'', out);
     for (size_t i = 0; i < text.bytes; i++) {
         if (text.data[i] == '"') (void)putc_unlocked('"', out);
         (void)putc_unlocked(text.data[i], out);
@@ -41,7 +44,7 @@ void case_table_put(FILE *out, const struct case_row *row) {
     writer_put_decimal(&writer, row->ballots);
     writer_put_u8(&writer, '\n');
     case_table_put_cell(out, row->subject);
-    (void)fputs_unlocked(row->outcome.bytes > 0 ? ",decided," : ",undecided,", out);
+    (void)fputs_unlocked(row->is_checked ? ",checked," : row->outcome.bytes > 0 ? ",decided," : ",undecided,", out);
     case_table_put_cell(out, row->outcome);
     (void)fwrite_unlocked(numbers, 1, writer.bytes, out);
 }

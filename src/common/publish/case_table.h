@@ -15,6 +15,7 @@ struct case_row {
     struct slice outcome; /* empty: undecided */
     uint32_t one_in;      /* the odds that were reached; 0 without a majority */
     uint32_t ballots;
+    bool is_checked; /* in a spot check's sample, so the outcome is the checker's */
 };
 
 /* Errors are left in the stream, which no other thread may be using. */
@@ -22,5 +23,7 @@ void case_table_put_header(FILE *out);
 void case_table_put(FILE *out, const struct case_row *row);
 /* One cell of text, for other tables about the same cases. */
 void case_table_put_cell(FILE *out, struct slice text);
+/* The same for one that is not empty, by the caller's own rule for the apostrophe. */
+void case_table_put_marked(FILE *out, struct slice text, bool has_apostrophe);
 
 #endif

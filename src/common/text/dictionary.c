@@ -187,3 +187,19 @@ void dictionary_free(struct dictionary *dictionary) {
     free(dictionary->slots);
     *dictionary = (struct dictionary){0};
 }
+
+char *dictionary_dissolve(struct dictionary *dictionary, uint64_t **ret_offsets) {
+    uint64_t *offsets = reallocarray(dictionary->slots, dictionary->count + 1, sizeof *offsets);
+    char *texts = (char *)dictionary->store;
+    CHECK(offsets != NULL);
+    offsets[0] = 0;
+    for (size_t i = 0, from = 0; i < dictionary->count; i++) {
+        const struct slice text = dictionary_text(dictionary_at(dictionary, from));
+        memmove(texts + offsets[i], text.data, text.bytes);
+        offsets[i + 1] = offsets[i] + text.bytes;
+        from += dictionary_entry_bytes(text.bytes);
+    }
+    *dictionary = (struct dictionary){0};
+    *ret_offsets = offsets;
+    return texts;
+}

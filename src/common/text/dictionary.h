@@ -39,6 +39,9 @@ void dictionary_find_all(const struct dictionary *dictionary, const struct slice
 const struct dictionary_entry *dictionary_next(const struct dictionary *dictionary,
                                                const struct dictionary_entry *entry);
 void dictionary_free(struct dictionary *dictionary);
+/* Frees all but the texts, and returns them in that order with nothing between them. The offsets are where each begins, and the last
+ * one ends. The caller frees both. */
+char *dictionary_dissolve(struct dictionary *dictionary, uint64_t **ret_offsets);
 
 static inline struct slice dictionary_text(const struct dictionary_entry *entry) {
     return slice_of(entry->text, entry->bytes);

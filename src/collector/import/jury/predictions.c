@@ -96,7 +96,7 @@ static bool predictions_are_pair(const char *a, const char *b) {
 }
 
 /* A named judge of an earlier file goes on in this one, unless it has had this case: then the two merely share a name. One without
- * a name goes on if the files are a pair. */
+ * a name goes on if the files are a pair. So does any in a spot check: by taking another's name, a liar would lower the witnesses. */
 static enum status predictions_find_judge(struct predictions_work *work, const struct prediction *row, size_t at,
                                           struct blame *ret_blame) {
     struct predictions *predictions = work->predictions;
@@ -106,8 +106,9 @@ static enum status predictions_find_judge(struct predictions_work *work, const s
         if (!slice_equal(work->seats[j].name, row->judge)) continue;
         work->judge = j;
         if (work->seats[j].input == work->input) return STATUS_OK;
-        if (row->judge.bytes > 0 ? predictions->lineup.judges[j].answers[at] == LINEUP_MISSING
-                                 : predictions_are_pair(work->seats[j].input->name, work->input->name))
+        if (row->judge.bytes > 0 && !predictions->ignores_truth
+                ? predictions->lineup.judges[j].answers[at] == LINEUP_MISSING
+                : predictions_are_pair(work->seats[j].input->name, work->input->name))
             found = j;
     }
     if (found == count) {
@@ -185,7 +186,7 @@ static enum status predictions_read(struct importer *importer, struct input *inp
                                      .precedent = precedent,
                                      .ret_precedent = ret_precedent,
                                      .wants_answers = work->is_answers,
-                                     .shares_guide = !work->is_alone,
+                                     .shares_guide = !work->is_alone || work->predictions->ignores_truth,
                                      .is_alone = work->is_alone};
     work->predictions->lineup.classes = (uint32_t)classes;
     work->input = input;
@@ -194,7 +195,7 @@ static enum status predictions_read(struct importer *importer, struct input *inp
     if (work->predictions->piece_bytes > 0) receiver.piece_bytes = work->predictions->piece_bytes;
     if (!work->is_answers && receiver.piece_bytes < SIZE_MAX) reading.short_path = &receiver;
     enum status status = input_grouped_rows(importer, input, &reading, &work->accounts);
-    work->rules_met |= work->is_alone ? UINT64_MAX : reading.rules_met;
+    work->predictions->rules_met |= reading.shares_guide ? reading.rules_met : UINT64_MAX;
     json_decref(topic);
     if (status != STATUS_OK || work->is_answers || work->seats[work->judge].input == input) return status;
     return importer_fail(importer, STATUS_MISSING,
@@ -252,6 +253,7 @@ static enum status predictions_read_all(struct importer *importer, const char *c
         work->predictions->hypotheses = upload_find_classes(texts, count + 1, &importer->guide);
     for (size_t i = 0; i < count + work->has_answers; i++) {
         work->is_answers = i == count;
+        importer_progress(importer, "reading", i, count);
         if (i > 0 && inputs[i].name[0] == '\0') TRY(input_load_over(importer, places[i], &inputs[i - 1], &inputs[i]));
         if (i > 0) input_free(&inputs[i - 1]);
         TRY(predictions_read_alike(importer, places, count, i, inputs, precedents, work));
@@ -260,7 +262,7 @@ static enum status predictions_read_all(struct importer *importer, const char *c
         if (models > 1 && count > 1 && work->predictions->crowded == NULL)
             work->predictions->crowded = strdup(inputs[i].name);
     }
-    return input_check_rules(importer, work->rules_met);
+    return STATUS_OK;
 }
 
 enum status predictions_load(struct importer *importer, const char *const *places, size_t count, struct input *first,
@@ -274,11 +276,13 @@ enum status predictions_load(struct importer *importer, const char *const *place
     first->text = NULL;
     enum status status = answers != NULL ? input_load(importer, answers, &inputs[count]) : STATUS_OK;
     if (status == STATUS_OK) status = predictions_read_all(importer, places, count, inputs, precedents, &work);
+    importer_progress(importer, NULL, 0, 0);
     account_groups_print(&work.accounts, importer);
     for (size_t i = 0; i <= count; i++) input_free(&inputs[i]);
     free(precedents);
     free(inputs);
     if (status != STATUS_OK || predictions->ignores_truth) return status;
+    TRY(input_check_rules(importer, predictions->rules_met));
     return predictions_check_known(importer, predictions, answers);
 }
 

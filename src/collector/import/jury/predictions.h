@@ -21,6 +21,7 @@ struct predictions {
     const struct dictionary_entry *last; /* that was asked for */
     json_t *names[MEMBERS_MAX];          /* of the judges */
     char *crowded;                       /* the first of several files that holds more than one model, or NULL */
+    uint64_t rules_met;                  /* with `ignores_truth`, the caller checks them (import/weigh/offline.h) */
 };
 
 /* Reads files, URLs or "-", and says in notes how. `first` is the first of them, loaded already, and is used up. Known answers are

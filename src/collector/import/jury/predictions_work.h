@@ -20,7 +20,6 @@ struct predictions_work {
         unsigned forms;            /* a bit for each prediction_form that was found to agree with that */
     } seats[MEMBERS_MAX];
     const char *named, *numbered; /* a file that names its subjects, and one that doesn't */
-    uint64_t rules_met;
     struct account_groups accounts;
 };
 

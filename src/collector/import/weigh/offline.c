@@ -56,6 +56,12 @@ enum status input_grouped_rows(struct importer *importer, struct input *input, s
     upload_free(&upload);
     if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
     tally_add_evidence(&tally, reading);
+    if (reading->checked != NULL) { /* most rows were passed over, so there is nothing to count */
+        if (!importer->is_json && reading->checked_column.text[0] != '\0')
+            importer_note(importer, "%s: the truth is in the column \"%s\"", input->name,
+                          reading->checked_column.text);
+        return STATUS_OK;
+    }
     if (groups != NULL) {
         account_groups_add(groups, &tally.account, importer, input->name);
         tally.file = input->name;

@@ -19,13 +19,14 @@ enum prediction_form {
 /* Classes are places among the topic's hypotheses. Texts and scores last as long as the call that they are passed to. */
 struct prediction {
     uint64_t line;
-    struct slice subject; /* UTF-8, not empty, and without blanks around it */
-    struct slice judge;   /* empty if the file names none */
-    bool is_numbered;     /* the file names no subjects, so this one is "row N" */
-    bool is_pending;      /* the judge has not voted yet, which is no abstention */
-    uint32_t vote;        /* the label or the likeliest class; PLAIN_NO_VOTE for an abstention or a tie */
-    uint32_t truth;       /* the known answer, or PLAIN_NO_VOTE */
-    uint32_t digest;      /* of the answers and numbers, unless it is pending; never 0 */
+    struct slice subject;       /* UTF-8, not empty, and without blanks around it */
+    struct slice judge;         /* empty if the file names none */
+    bool is_numbered;           /* the file names no subjects, so this one is "row N" */
+    bool is_pending;            /* the judge has not voted yet, which is no abstention */
+    uint32_t vote;              /* the label or the likeliest class; PLAIN_NO_VOTE for an abstention or a tie */
+    uint32_t truth;             /* the known answer, or PLAIN_NO_VOTE */
+    uint32_t digest;            /* of the answers and numbers, unless it is pending; never 0 */
+    struct slice written_truth; /* only with `checked` */
     enum prediction_form form;
     double confidence;    /* 0 .. 1 */
     const double *scores; /* one for each class: the nearest double to what is written, without a floor */

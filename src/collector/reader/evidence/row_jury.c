@@ -131,6 +131,25 @@ static enum status jury_take_truth(const struct row_work *work, struct predictio
                                                                              : STATUS_OK;
 }
 
+static enum status jury_put_checked(struct row_work *work, struct jury_names *names, struct row_vote *vote,
+                                    struct upload *upload) {
+    const struct evidence_row *row = work->row;
+    struct prediction *prediction = &vote->prediction;
+    const uint32_t column =
+        row->layout
+            .places[row->layout.places[COLUMN_TRUTH] != LAYOUT_NONE && row->record->form == NULL ? COLUMN_TRUTH
+                                                                                                 : COLUMN_VOTE];
+    TRY(jury_take_names(work, names, prediction));
+    if (dictionary_find(work->reading->checked, prediction->subject) == NULL) return STATUS_OK;
+    if (column == LAYOUT_NONE || (row->roles[column] != COLUMN_TRUTH && row->spreads > 1))
+        return blame_line(work->blame, prediction->line, STATUS_MISSING,
+                          "no one column has the answers; name it with --column truth=NAME");
+    if (row_read_label(work, column, &prediction->truth) != STATUS_OK) prediction->truth = PLAIN_NO_VOTE;
+    prediction->written_truth = scan_trim(row->record->values[column]);
+    (void)names_add(&work->reading->checked_column, row->record->columns[column].name);
+    return work->reading->predict(work->reading->context, prediction, upload, work->blame);
+}
+
 /* A plain jury takes only the side, however sure the judge is. */
 static void jury_add_line(const struct row_work *work, const struct prediction *prediction, struct upload *upload) {
     json_t *line = json_pack("{s:O?,s:s%,s:O?}", "topic", json_object_get(work->reading->topic, "topic"), "subject",
@@ -157,6 +176,7 @@ enum status row_put_prediction(struct row_work *work, struct upload *upload) {
         return blame_line(work->blame, prediction->line, STATUS_BAD_VALUE,
                           "this is a reading, but a jury takes votes");
     TRY(row_take_meaning(work));
+    if (reading->checked != NULL && row_goes_on(work)) return jury_put_checked(work, &names, &vote, upload);
     if (work->meaning.omission == OMISSION_NONE && row_goes_on(work)) TRY(row_read_vote(work, &vote));
     if (!row_goes_on(work)) return STATUS_OK;
     work->favoured = prediction->vote;

@@ -66,8 +66,10 @@ struct upload_reading {
     bool has_sensor_columns; /* several columns of readings are so many sensors, and not quantities */
     bool is_fresh;           /* a reading without a time is from now */
     bool lacks_header;       /* each line stands alone */
-    bool may_round;          /* the member is asked to round log-likelihoods that are too fine */
-    const char *certain;     /* the probability that an all-or-nothing vote is right */
+    /* With `wants_answers`, or NULL: only these subjects' rows are read, and their answer need not be a class. */
+    const struct dictionary *checked;
+    bool may_round;      /* the member is asked to round log-likelihoods that are too fine */
+    const char *certain; /* the probability that an all-or-nothing vote is right */
     const struct guide *guide;
     const struct precedent *precedent; /* of the model's known cases; may be NULL */
     struct precedent *ret_precedent;   /* gets this file's; may be NULL */
@@ -89,8 +91,9 @@ struct upload_reading {
     uint32_t readings;  /* those of the sides that are numbers */
     uint32_t merged;    /* repeated votes */
     uint32_t rounded;
-    uint64_t first_line; /* of a table's rows */
-    uint32_t surveyed;   /* rows that were looked at, even if the file is refused */
+    struct names checked_column; /* that has the answers */
+    uint64_t first_line;         /* of a table's rows */
+    uint32_t surveyed;           /* rows that were looked at, even if the file is refused */
     /* Private. */
     struct evidence_file *memory; /* of earlier texts */
     enum marking marking;         /* of the whole file */

@@ -307,6 +307,7 @@ enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct bl
         if (status == STATUS_NOT_FOUND) return status;
         if (status != STATUS_OK) return refuse_record(sheet, status, ret_blame);
         struct slice first = first_field(record);
+        if (sheet->key > 0 && sheet->key <= record->count && record->fields[sheet->key - 1].bytes > 0) break;
         if (first.bytes == 0) continue;
         if (first.data[0] == '#' && record->count != sheet->width) continue; /* a comment */
         if (!sheet_is_total(first) || !only_totals_follow(sheet)) break;

@@ -1,0 +1,50 @@
+/* What the parts of `credimus spot-check` share. Its reports are built as JSON, and printed for people from that. */
+#ifndef CMD_SPOT_JOB_H
+#define CMD_SPOT_JOB_H
+
+#include "cmd/import/engine.h"
+#include "import/jury/checked.h"
+
+enum {
+    SPOT_OUTPUT,
+    SPOT_DRAW,
+    SPOT_SEED,
+    SPOT_WITNESSES,
+    SPOT_SAMPLE,
+    SPOT_ANSWERS,
+    SPOT_ONE_IN,
+    SPOT_CONFIDENCE,
+    SPOT_BY_CLASS,
+    SPOT_HYPOTHESES
+};
+
+struct spot_job {
+    struct engine_run run;
+    struct credimus_spot_terms terms;
+    struct input sample;
+    struct sample_sheet sheet; /* a new draw has only its stamp */
+
+    struct predictions predictions;
+    struct credimus_votes votes; /* borrows the next four */
+    struct credimus_guesses members[MEMBERS_MAX];
+    const char *classes[HYPOTHESES_MAX];
+    char *subjects;
+    uint64_t *offsets;
+
+    struct credimus_draw *draw;
+    struct checked checked;
+    uint8_t *fates;
+    struct credimus_ballots verdicts;
+    struct credimus_spot_report report;
+    json_t *warnings;
+};
+
+/* Warns of the cases that have no class, and returns how many there are. */
+uint32_t spot_warn_of_answers(struct spot_job *job);
+json_t *spot_report_draw(struct spot_job *job);
+json_t *spot_report_verdicts(struct spot_job *job);
+
+void spot_view_draw(FILE *out, const json_t *report);
+void spot_view_verdicts(FILE *out, const json_t *report);
+
+#endif

@@ -1,0 +1,215 @@
+/* A table of verdicts does not say what it promises, or why it has so few. These are a spot check's reports, as --json prints them. */
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "cmd/options.h"
+#include "cmd/spot/spot_job.h"
+#include "cmd/typo.h"
+#include "conformal/lottery.h"
+#include "fit/odds_trial.h"
+#include "text/shown.h"
+
+/* Cases that a warning names. --json lists all. */
+enum { SPOT_NAMED_MAX = 3 };
+
+static void spot_say(json_t *sentences, const char *format, ...) __attribute__((format(printf, 2, 3)));
+static void spot_say(json_t *sentences, const char *format, ...) {
+    char sentence[IMPORT_SENTENCE_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(sentence, sizeof sentence, format, arguments);
+    va_end(arguments);
+    shown_clean(sentence);
+    MUST(json_array_append_new(sentences, json_string(sentence)));
+}
+
+/* Answers. */
+
+static void spot_name_stranger(const struct spot_job *job, const char *word, struct text *names) {
+    struct typo typo = {.typed = word};
+    for (uint32_t c = 0; c < job->votes.classes_count; c++) typo_offer(&typo, job->classes[c]);
+    text_format(names, " has \"%s\"", word);
+    if (typo.nearest != NULL) text_format(names, " (did you mean \"%s\"?)", typo.nearest);
+}
+
+/* The subjects of the drawn cases that have an unknown class, or else of the blank ones. */
+static json_t *spot_list_lacking(const struct spot_job *job, bool are_strangers, struct text *names) {
+    json_t *subjects = json_array();
+    for (uint32_t i = 0; i < job->draw->stamp.size; i++) {
+        const struct slice subject = lottery_subject(&job->votes, job->draw->sample[i]);
+        if (job->checked.truths[i] >= 0 || (job->checked.strangers[i] != NULL) != are_strangers) continue;
+        MUST(json_array_append_new(subjects, json_stringn((const char *)subject.data, subject.bytes)));
+        if (names == NULL || json_array_size(subjects) > SPOT_NAMED_MAX) continue;
+        text_format(names, "%s%.*s", names->bytes > 0 ? ", " : "", (int)subject.bytes, (const char *)subject.data);
+        if (are_strangers) spot_name_stranger(job, job->checked.strangers[i], names);
+    }
+    return subjects;
+}
+
+static uint32_t spot_warn_of_lacking(struct spot_job *job, bool are_strangers) {
+    struct text names = {0};
+    json_t *subjects = spot_list_lacking(job, are_strangers, &names);
+    const uint32_t count = (uint32_t)json_array_size(subjects);
+    if (count > 0)
+        spot_say(job->warnings, "%u of %u answers %s %s: %.*s%s. Whatever the members say there counts as a mistake",
+                 count, job->draw->stamp.size, count == 1 ? "is" : "are",
+                 are_strangers ? "none of the members' classes" : "blank", (int)names.bytes, names.data,
+                 count > SPOT_NAMED_MAX ? " and more" : "");
+    text_free(&names);
+    json_decref(subjects);
+    return count;
+}
+
+uint32_t spot_warn_of_answers(struct spot_job *job) {
+    const uint32_t blanks = spot_warn_of_lacking(job, false);
+    return blanks + spot_warn_of_lacking(job, true);
+}
+
+/* The draw. */
+
+static json_t *spot_report_begin(struct spot_job *job) {
+    const struct credimus_draw *draw = job->draw;
+    const size_t left_out = job->votes.rows - draw->cases;
+    char stamp[CREDIMUS_STAMP_SIZE];
+    credimus_stamp_write(&draw->stamp, stamp);
+    if (left_out > 0)
+        spot_say(job->warnings,
+                 "subjects that are left out, since fewer than %u members name them (--witnesses): %zu",
+                 draw->stamp.witnesses, left_out);
+    if (option_given(job->run.invocation, SPOT_SEED))
+        spot_say(job->warnings,
+                 "--seed is only for repeating a draw. If a member could guess it before voting, the bound is void");
+    return json_pack("{s:I, s:I, s:O, s:i, s:s, s:s, s:O}", "cases", (json_int_t)draw->cases, "left_out",
+                     (json_int_t)left_out, "classes", job->predictions.hypotheses, "witnesses",
+                     (int)draw->stamp.witnesses, "seed", draw->stamp.seed, "draw", stamp, "warnings", job->warnings);
+}
+
+static void spot_put_word(struct text *line, const char *option, const char *text) {
+    char *word = shown_word(text);
+    if (option != NULL) text_format(line, " --%s", option);
+    text_format(line, "%s%s", text[0] != '-' || text[1] == '\0' ? " " : option != NULL ? "=" : " ./", word);
+    free(word);
+}
+
+/* The second step must read the files as the first did. */
+static json_t *spot_next_command(const struct spot_job *job) {
+    const struct invocation *invocation = job->run.invocation;
+    const struct option_spec *specs = invocation->command->options;
+    struct text line = {0};
+    text_put_text(&line, "credimus spot-check");
+    for (uint32_t i = 0; i < invocation->arguments_count; i++)
+        spot_put_word(&line, NULL, options_is_url(invocation->arguments[i]) ? "URL" : invocation->arguments[i]);
+    for (uint32_t option = SPOT_CONFIDENCE; specs[option].name != NULL; option++) {
+        const size_t before = line.bytes;
+        for (uint32_t i = 0; i < invocation->repeats_count; i++)
+            if (invocation->repeats[i].option == option)
+                spot_put_word(&line, specs[option].name, invocation->repeats[i].value);
+        if (line.bytes > before || !option_given(invocation, option)) continue;
+        if (specs[option].value == NULL)
+            text_format(&line, " --%s", specs[option].name);
+        else
+            spot_put_word(&line, specs[option].name, invocation->values[option]);
+    }
+    spot_put_word(&line, "sample", invocation->values[SPOT_OUTPUT]);
+    text_format(&line, " --one-in %u -o verdicts.csv", job->terms.one_in);
+    json_t *command = json_stringn(line.data, line.bytes);
+    text_free(&line);
+    return command;
+}
+
+json_t *spot_report_draw(struct spot_job *job) {
+    const struct credimus_draw *draw = job->draw;
+    const uint32_t confidence = job->terms.confidence > 0 ? job->terms.confidence : 95;
+    json_t *report = spot_report_begin(job);
+    if (job->terms.is_by_class)
+        spot_say(
+            job->warnings,
+            "by class, 1 in %u takes about %u drawn cases of the rarest class, and several times that to decide much",
+            job->terms.one_in, 2 * job->terms.one_in);
+    MUST(json_object_update_new(
+        report, json_pack("{s:i, s:o, s:{s:i, s:i, s:i}, s:o}", "drawn", (int)draw->stamp.size, "sample",
+                          command_json_text(job->run.invocation->values[SPOT_OUTPUT]), "reach", "on_average",
+                          (int)credimus_spot_reach(draw->cases, draw->stamp.size, 0), "confidence", (int)confidence,
+                          "with_confidence", (int)credimus_spot_reach(draw->cases, draw->stamp.size, confidence),
+                          "next", spot_next_command(job))));
+    return report;
+}
+
+/* Verdicts. */
+
+static void spot_suggest_odds(const struct spot_job *job, size_t unchecked, json_t *reasons) {
+    for (uint32_t rung = ODDS_RUNGS; rung-- > 0;) {
+        const uint32_t one_in = odds_ladder(rung);
+        size_t decided = 0;
+        for (size_t at = 0; at < job->votes.rows && one_in < job->terms.one_in; at++)
+            decided += job->verdicts.odds[at] >= one_in;
+        if (decided <= job->report.rows[CREDIMUS_SPOT_DECIDED] + unchecked / 10) continue;
+        spot_say(reasons, "--one-in %u would decide %.0f %%.", one_in, 100.0 * (double)decided / (double)unchecked);
+        return;
+    }
+}
+
+/* Empty unless most cases are undecided. A cause is named if it holds back a quarter of them. */
+static json_t *spot_find_reasons(const struct spot_job *job) {
+    const struct credimus_spot_report *report = &job->report;
+    const uint32_t size = job->draw->stamp.size, unsure = report->rows[CREDIMUS_SPOT_UNSURE],
+                   unbacked = report->rows[CREDIMUS_SPOT_UNBACKED];
+    const uint64_t one_in = job->terms.one_in;
+    json_t *reasons = json_array();
+    uint32_t lacking = 0;
+    if (unsure + unbacked <= report->rows[CREDIMUS_SPOT_DECIDED]) return reasons;
+    if (unbacked > unsure / 3)
+        spot_say(reasons, "In %u cases, no one class leads with the votes of %u or more members (--witnesses).",
+                 unbacked, job->draw->stamp.witnesses);
+    if (unsure <= unbacked / 3) return reasons;
+    for (uint32_t i = 0; i < size; i++) lacking += job->checked.truths[i] < 0;
+    if (2 * one_in * lacking >= size)
+        spot_say(reasons,
+                 "Blank and unknown answers are %.0f %% of the sample, and use up the mistakes that are allowed.",
+                 100.0 * lacking / size);
+    if (job->terms.is_by_class && report->rarest_tested + 1 < one_in)
+        spot_say(reasons, "The sample's second half has %u of class \"%s\", and it takes %u to rule a class out.",
+                 report->rarest_tested, job->classes[report->rarest], job->terms.one_in - 1);
+    else
+        spot_say(
+            reasons,
+            "The members together missed %u of the %u cases in the sample's second half, also some of which they were sure.",
+            report->mistakes, report->tested);
+    if (credimus_spot_reach(job->draw->cases, size, job->terms.confidence) < 3 * one_in)
+        spot_say(reasons, "The sample is small for these odds. Draw more from the next batch.");
+    spot_suggest_odds(job, job->draw->cases - size, reasons);
+    return reasons;
+}
+
+/* The heaviest first. */
+static json_t *spot_list_members(const struct spot_job *job) {
+    const struct credimus_spot_member *all = job->report.members;
+    json_t *members = json_array();
+    for (uint32_t m = 0; m < job->votes.members_count; m++) {
+        size_t place = 0;
+        for (uint32_t before = 0; before < m; before++) place += all[before].weight >= all[m].weight;
+        MUST(json_array_insert_new(members, place,
+                                   json_pack("{s:O, s:f, s:i, s:i}", "member", job->predictions.names[m], "weight",
+                                             all[m].weight, "votes", (int)all[m].votes, "right", (int)all[m].right)));
+    }
+    return members;
+}
+
+json_t *spot_report_verdicts(struct spot_job *job) {
+    const struct credimus_spot_report *found = &job->report;
+    json_t *report = spot_report_begin(job);
+    MUST(json_object_update_new(
+        report, json_pack("{s:i, s:i, s:i, s:i, s:b, s:o?, s:{s:i, s:i}}", "checked",
+                          (int)found->rows[CREDIMUS_SPOT_CHECKED], "decided", (int)found->rows[CREDIMUS_SPOT_DECIDED],
+                          "undecided", (int)(found->rows[CREDIMUS_SPOT_UNSURE] + found->rows[CREDIMUS_SPOT_UNBACKED]),
+                          "one_in", (int)job->terms.one_in, "by_class", job->terms.is_by_class, "confidence",
+                          job->terms.confidence > 0 ? json_integer(job->terms.confidence) : NULL, "upper_limit",
+                          "wrong", (int)found->wrong_at_most, "confidence", (int)found->confidence)));
+    MUST(json_object_update_new(
+        report, json_pack("{s:{s:i, s:i, s:i}, s:o, s:o, s:o, s:o}", "second_half", "cases", (int)found->tested,
+                          "decided", (int)found->tested_decided, "wrong", (int)found->tested_wrong, "blank",
+                          spot_list_lacking(job, false, NULL), "unknown", spot_list_lacking(job, true, NULL),
+                          "members", spot_list_members(job), "reasons", spot_find_reasons(job))));
+    return report;
+}

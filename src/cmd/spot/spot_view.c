@@ -1,0 +1,80 @@
+/* A spot check's reports (cmd/spot/spot_report.c) for people, each on one screen. */
+#include <math.h>
+
+#include "cmd/spot/spot_job.h"
+#include "cmd/terminal/screen.h"
+
+/* Of a crowd, only the heaviest and the lightest members are shown. */
+enum { SPOT_VIEW_ENDS = 5, SPOT_VIEW_NAME_COLUMNS = 28, SPOT_VIEW_COLUMNS = 80 };
+
+static double spot_view_percent(long long part, long long whole) {
+    return whole > 0 ? 100.0 * (double)part / (double)whole : 0;
+}
+
+void spot_view_draw(FILE *out, const json_t *report) {
+    const json_t *reach = json_object_get(report, "reach"), *classes = json_object_get(report, "classes");
+    (void)fprintf(out, "%lld of %lld cases drawn.\nThis sample can reach 1 in %lld at best",
+                  reply_whole(report, "drawn"), reply_whole(report, "cases"), reply_whole(reach, "on_average"));
+    if (reply_whole(reach, "with_confidence") > 1 && reply_whole(report, "drawn") < reply_whole(report, "cases"))
+        (void)fprintf(out, ", or 1 in %lld with --confidence %lld", reply_whole(reach, "with_confidence"),
+                      reply_whole(reach, "confidence"));
+    (void)fprintf(out, ".\n\nFill in the column \"truth\" of %s, with one of:\n ",
+                  screen_name(reply_text(report, "sample", "")));
+    for (size_t c = 0; c < json_array_size(classes); c++)
+        (void)fprintf(out, "%s %s", c > 0 ? "," : "", screen_name(json_string_value(json_array_get(classes, c))));
+    (void)fprintf(out, "\nThen run:\n  %s\n", reply_text(report, "next", ""));
+}
+
+static void spot_view_promise(FILE *out, const json_t *report) {
+    const json_t *limit = json_object_get(report, "upper_limit"), *half = json_object_get(report, "second_half");
+    const long long unchecked = reply_whole(report, "cases") - reply_whole(report, "checked");
+    if (unchecked == 0) return;
+    (void)fprintf(out, "\nAt most 1 in %lld of the unchecked cases%s gets a wrong verdict, ",
+                  reply_whole(report, "one_in"),
+                  json_is_true(json_object_get(report, "by_class")) ? " of each class" : "");
+    if (reply_whole(report, "confidence") > 0)
+        (void)fprintf(out, "in %lld of 100 draws.\n", reply_whole(report, "confidence"));
+    else
+        (void)fputs("on average.\n", out);
+    (void)fprintf(
+        out, "In this table, at most %lld do (%.1f %%), with %lld %% confidence.\n", reply_whole(limit, "wrong"),
+        ceil(spot_view_percent(10 * reply_whole(limit, "wrong"), unchecked)) / 10, reply_whole(limit, "confidence"));
+    (void)fputs("Both hold whatever the members voted, if you drew once and answered rightly.\n", out);
+    if (reply_whole(half, "decided") > 0)
+        (void)fprintf(out, "In the sample's second half, %lld of %lld verdicts would be wrong (%.1f %%).\n",
+                      reply_whole(half, "wrong"), reply_whole(half, "decided"),
+                      spot_view_percent(reply_whole(half, "wrong"), reply_whole(half, "decided")));
+}
+
+static void spot_view_members(FILE *out, const json_t *members) {
+    const size_t count = json_array_size(members), shown = 2 * (size_t)SPOT_VIEW_ENDS;
+    (void)fprintf(out, "\n  %-*s  WEIGHT   VOTES    RIGHT\n", SPOT_VIEW_NAME_COLUMNS, "MEMBER");
+    for (size_t m = 0; m < count; m++) {
+        if (m == SPOT_VIEW_ENDS && count > shown + 1) {
+            (void)fprintf(out, "  ... and %zu more, which --json lists\n", count - shown);
+            m = count - SPOT_VIEW_ENDS;
+        }
+        const json_t *member = json_array_get(members, m);
+        (void)fputs("  ", out);
+        screen_print_fitted(out, screen_name(reply_text(member, "member", "")), SPOT_VIEW_NAME_COLUMNS);
+        (void)fprintf(out, "%8.2f%8lld", json_number_value(json_object_get(member, "weight")),
+                      reply_whole(member, "votes"));
+        if (reply_whole(member, "votes") > 0)
+            (void)fprintf(out, "%7.1f %%",
+                          spot_view_percent(reply_whole(member, "right"), reply_whole(member, "votes")));
+        (void)fputc('\n', out);
+    }
+}
+
+void spot_view_verdicts(FILE *out, const json_t *report) {
+    const json_t *reasons = json_object_get(report, "reasons");
+    (void)fprintf(out, "%lld cases: %lld checked, %lld decided, %lld undecided\n", reply_whole(report, "cases"),
+                  reply_whole(report, "checked"), reply_whole(report, "decided"), reply_whole(report, "undecided"));
+    spot_view_promise(out, report);
+    spot_view_members(out, json_object_get(report, "members"));
+    for (size_t i = 0; i < json_array_size(reasons); i++) {
+        (void)fputs(i == 0 ? "\nWhy most cases are undecided:\n- " : "- ", out);
+        screen_print_wrapped(out, json_string_value(json_array_get(reasons, i)), 2, SPOT_VIEW_COLUMNS);
+    }
+    (void)fprintf(out, "\nThe draw's seed was %s.\n", reply_text(report, "seed", ""));
+}
