@@ -2,7 +2,7 @@
 
 `Member` talks to one running member. `verify` checks a certificate offline, with libcredimus. `decide`
 applies the group's rule to a table of your own, without a group. For real models, a `Calibration` makes ballots,
-and `combine` or a group decides on them.
+and `combine` or a group decides on them. A `SpotCheck` decides a batch by a checked sample of it.
 """
 
 from ._amounts import Amount, Duration
@@ -48,7 +48,9 @@ from ._library import version as _version
 from ._member import Member
 from ._promise import Jury, Promise, Textbook, Total
 from ._rounds import Round
+from ._sample import Sample
 from ._sightings import Refusal, Reported
+from ._spot_check import SpotCase, SpotCheck, SpotChecked, Weighed
 from ._table import CertifiedTable, verify_table
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
 from ._trust import Trust
@@ -74,8 +76,8 @@ __all__ = [
     "Event", "Events", "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt", "Jury",
     "Lead", "LeftOut", "ListStanding", "Listing", "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number",
     "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Refusal", "Refused", "Reported",
-    "Round", "Said", "Signer", "Source", "Spared", "Standing", "State", "Status", "Terms", "Textbook", "Topic", "Total",
-    "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Written",
-    "combine", "decide", "decide_many", "follow", "verify", "verify_absence", "verify_blocklist", "verify_list",
-    "verify_receipt", "verify_table",
+    "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase", "SpotCheck", "SpotChecked", "Standing",
+    "State", "Status", "Terms", "Textbook", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories",
+    "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed", "Written", "combine", "decide", "decide_many",
+    "follow", "verify", "verify_absence", "verify_blocklist", "verify_list", "verify_receipt", "verify_table",
 ]  # fmt: skip

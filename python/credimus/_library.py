@@ -6,6 +6,7 @@ from ctypes import (
     Structure,
     c_char,
     c_char_p,
+    c_double,
     c_int,
     c_int32,
     c_int64,
@@ -28,6 +29,9 @@ HYPOTHESES_MAX = 64
 TOTAL_MAX = 1 << 57
 WEIGHT_ONE = 65536
 ONE_IN_MAX = 1_000_000
+SAMPLE_MAX = 100_000
+SEED_SIZE = 65
+STAMP_SIZE = 160
 
 
 class Policy(Structure):
@@ -263,6 +267,54 @@ class Decisions(Structure):
     _fields_ = [(name, c_void_p) for name in ("answers", "leaders", "leads", "unreadable")]
 
 
+class Votes(Structure):
+    """struct credimus_votes"""
+
+    _fields_ = [
+        ("members", POINTER(Guesses)), ("classes", POINTER(c_char_p)), ("subjects", c_char_p), ("offsets", c_void_p),
+        ("rows", c_size_t), ("members_count", c_uint32), ("classes_count", c_uint32),
+    ]  # fmt: skip
+
+
+class Stamp(Structure):
+    """struct credimus_stamp"""
+
+    _fields_ = [
+        *((name, c_uint32) for name in ("size", "members", "witnesses")),
+        ("seed", c_char * SEED_SIZE),
+        ("digest", c_uint8 * 32),
+    ]
+
+
+class Draw(Structure):
+    """struct credimus_draw"""
+
+    _fields_ = [("stamp", Stamp), ("cases", c_size_t), ("sample", POINTER(c_uint32)), ("ballots", POINTER(c_char))]
+
+
+class SpotTerms(Structure):
+    """struct credimus_spot_terms"""
+
+    _fields_ = [("one_in", c_uint32), ("confidence", c_uint32), ("is_by_class", c_int)]
+
+
+class SpotMember(Structure):
+    """struct credimus_spot_member"""
+
+    _fields_ = [("weight", c_double), ("votes", c_uint32), ("right", c_uint32)]
+
+
+class SpotReport(Structure):
+    """struct credimus_spot_report"""
+
+    _fields_ = [
+        ("rows", c_uint32 * 5),
+        *((name, c_uint32) for name in ("wrong_at_most", "confidence", "tested", "mistakes")),
+        *((name, c_uint32) for name in ("tested_decided", "tested_wrong", "rarest", "rarest_tested")),
+        ("members", SpotMember * MEMBERS_MAX),
+    ]
+
+
 FAULT = POINTER(c_char_p)
 BUFFER = (c_char_p, c_size_t)
 
@@ -282,6 +334,18 @@ library.credimus_cast.argtypes = (c_void_p, POINTER(Guesses), POINTER(Ballots), 
 library.credimus_combine.argtypes = (POINTER(Ballots), c_uint32, c_size_t, c_uint32, POINTER(Ballots), FAULT)
 library.credimus_odds_needed.argtypes = (c_uint32, c_uint32)
 library.credimus_odds_needed.restype = c_uint64
+library.credimus_stamp_read.argtypes = (*BUFFER, POINTER(Stamp), FAULT)
+library.credimus_stamp_write.argtypes = (POINTER(Stamp), c_char_p)
+library.credimus_stamp_write.restype = None
+library.credimus_needs_apostrophe.argtypes = BUFFER
+library.credimus_draw_size.argtypes = (POINTER(Votes), c_uint32)
+library.credimus_draw_size.restype = c_size_t
+library.credimus_spot_draw.argtypes = (POINTER(Votes), POINTER(Stamp), POINTER(Draw), c_size_t, FAULT)
+library.credimus_spot_reach.argtypes = (c_size_t, c_uint32, c_uint32)
+library.credimus_spot_reach.restype = c_uint32
+library.credimus_spot_decide.argtypes = (
+    POINTER(Draw), c_void_p, POINTER(SpotTerms), c_void_p, POINTER(Ballots), POINTER(SpotReport), FAULT,
+)  # fmt: skip
 library.credimus_nats.argtypes = (c_char_p, POINTER(c_int64))
 library.credimus_listing_next.argtypes = (POINTER(Listing), POINTER(List), POINTER(ListingEntry))
 library.credimus_listing_find.argtypes = (POINTER(Listing), c_char_p, POINTER(ListingEntry))

@@ -7,6 +7,7 @@ endforeach
 test('python claims', find_program('python3'), args: files('installed.py', 'test_claims.py'), env: claims_environment,
   suite: ['python', 'cluster'], depends: [claims, libcredimus])
 foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'sklearn': 'pandas,scikit-learn',
+    'spot_check': 'pandas,polars,scikit-learn',
     'juries': 'pandas', 'tables': 'pandas,polars', 'classifiers': 'matplotlib,scikit-learn'}
   test('python ' + name, find_program('python3'), args: [files('installed.py'), '--with', packages, files('test_' + name + '.py')],
     env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'], depends: [credimus, libcredimus])

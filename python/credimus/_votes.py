@@ -1,0 +1,134 @@
+"""A spot check has no known cases by which to read each model's output. This reads all members' side by side."""
+
+import re
+from array import array
+from collections import Counter
+from collections.abc import Mapping
+from ctypes import c_char_p
+from itertools import accumulate
+from typing import Any
+
+from . import _library
+from ._arrays import address, is_missing
+from ._calibration import Ballots, _form, _layout
+from ._combine import answers_among, subjects_of
+from ._guesses import Guesses, Output
+from ._labels import Names, check_same_cases, columns_of, hypotheses_of, index_of, is_a, labelled, listed, some, text_of
+from ._library import MEMBERS_MAX
+
+
+def _by_member(models: Any, place: str) -> dict[str, Any]:
+    if is_a(models, "numpy", "ndarray"):
+        models = list(models)
+    elif columns_of(models):
+        return _split(models)
+    named = models.items() if isinstance(models, Mapping) else enumerate(labelled(models, place).entries)
+    return {text_of(name): output for name, output in named}
+
+
+def _split(frame: Any) -> dict[str, Any]:
+    """A frame has a column of labels for each member, or columns of scores named MEMBER:CLASS.
+
+    An empty label abstains, as it does in a file.
+    """
+    if strays := [name for name in frame.columns if text_of(name).lower() in ("subject", "id", "truth")]:
+        raise ValueError(f"models has the columns {some(strays)}, which are no members; leave them out")
+    members: dict[str, Any] = {}
+    for name in frame.columns:
+        member, _, answer = text_of(name).partition(":")
+        if not answer:
+            members[member] = [None if is_missing(it) else it for it in listed(frame[name], member)]
+        elif member not in members:
+            own = [it for it in frame.columns if text_of(it).startswith(f"{member}:")]
+            members[member] = frame[own]
+            members[member].columns = [it.partition(":")[2] for it in own]
+    return members
+
+
+def _classes(outputs: list[Output | Ballots]) -> list[str]:
+    """All that any member names. Columns without labels count only if nothing else does."""
+    named: dict[str, None] = {}
+    labels: set[Any] = set()
+    width = 0
+    for output in outputs:
+        if isinstance(output, Ballots):
+            named |= dict.fromkeys(output.hypotheses)
+        elif output.header is None:
+            labels |= {it for it in set(output.cases) if not is_missing(it)}
+        elif output.header.labels and not output.header.are_default:
+            named |= dict.fromkeys(map(text_of, output.header.labels))
+        else:
+            width = max(width, len(output.header.entries))
+    # pandas turns whole numbers into floats in a column that has a gap.
+    texts = {text_of(int(it) if isinstance(it, float) and it.is_integer() else it) for it in labels}
+    found, places = [*named, *sorted(texts - set(named))], [str(j) for j in range(width)]
+    if places and not set(found) <= set(places):
+        raise ValueError("some scores have columns without labels; give their order as hypotheses=")
+    return places or found
+
+
+def _guesses(output: Output | Ballots, classes: Names, sureness: object, logarithms: bool | None) -> Guesses:
+    if isinstance(output, Ballots):
+        return Guesses(array("b", answers_among(classes.texts, output, "ballots")), array("d", output.odds))
+    if _form(output, sureness) != "scores":
+        answers, gaps = output.by_labels(classes, sureness)
+        return Guesses(answers, None if gaps is None else array("d", [round(gap, 6) for gap in gaps]))
+    _, columns = _layout(output.header, [], classes.texts, None)
+    if logarithms is None and (logarithms := output.look_logarithmic(columns)) is None:
+        raise ValueError("the scores are not plainly probabilities or logarithms; give logarithms=True or False")
+    return output.by_scores(classes, columns, logarithms)
+
+
+class Votes:
+    """A copy of what all members said. `given` has the subjects as they came, and `subjects` as text."""
+
+    def __init__(
+        self, models: object, hypotheses: object, subjects: object, sureness: object, logarithms: bool | None
+    ) -> None:
+        raw, sure = _by_member(models, "models"), {} if sureness is None else _by_member(sureness, "sureness")
+        if not 1 <= len(raw) <= MEMBERS_MAX:
+            raise ValueError(f"models has {len(raw)} members; expected 1 to {MEMBERS_MAX}, each with all cases")
+        if strangers := sure.keys() - raw.keys():
+            raise ValueError(f"sureness has {some(sorted(strangers))}, but the members are {some(raw)}")
+        outputs = {name: it if isinstance(it, Ballots) else Output(it) for name, it in raw.items()}
+        self._name_cases(outputs, index_of(models) if columns_of(models) else None, subjects)
+        self.classes = hypotheses_of(_classes(list(outputs.values())) if hypotheses is None else hypotheses)
+        self.members: dict[str, Guesses] = {}
+        for name, output in outputs.items():
+            try:
+                self.members[name] = _guesses(output, self.classes, sure.get(name), logarithms)
+            except ValueError as why:
+                raise ValueError(f"member {name!r}: {why}") from None
+
+    def _name_cases(self, outputs: dict[str, Output | Ballots], index: object, subjects: object) -> None:
+        extents = [
+            (f"member {name!r}", *((len(it), it._index) if isinstance(it, Ballots) else it.extent[1:]))
+            for name, it in outputs.items()
+        ]
+        extents.append(("models", extents[0][1], index))
+        if subjects is None:
+            subjects = next((it for *_, it in extents if it is not None), None)
+        self.given = range(extents[0][1]) if subjects is None else listed(subjects, "subjects")
+        check_same_cases(*extents, ("subjects", len(self.given), index_of(subjects)))
+        self.subjects = list(map(str, self.given)) if subjects is None else subjects_of(self.given)
+        text = "".join(self.subjects)
+        if subjects is not None:
+            _check_subjects(self.subjects, text)
+        sizes = map(len, self.subjects if text.isascii() else map(str.encode, self.subjects))
+        self._text, self._offsets = text.encode(), array("Q", accumulate(sizes, initial=0))
+
+    def for_library(self) -> _library.Votes:
+        """It borrows the columns."""
+        members = (_library.Guesses * len(self.members))(*(it.for_library() for it in self.members.values()))
+        classes = (c_char_p * len(self.classes.texts))(*map(str.encode, self.classes.texts))
+        rows = self._text, address(self._offsets), len(self.subjects)
+        return _library.Votes(members, classes, *rows, len(members), len(classes))
+
+
+def _check_subjects(subjects: list[str], joined: str) -> None:
+    """Each must come back from the sample's file as it went in."""
+    if len(set(subjects)) < len(subjects):
+        raise ValueError(f"subjects has {some(it for it, count in Counter(subjects).items() if count > 1)} twice")
+    if " " in joined or not joined.isprintable():
+        if odd := list(filter(re.compile(r"^[ \xa0]|[ \xa0]$|[\0-\x1f\x7f]").search, subjects)):
+            raise ValueError(f"subjects has {some(odd)}, with a control character or a blank at one end")
