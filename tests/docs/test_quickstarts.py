@@ -37,6 +37,7 @@ COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
 LIBRARY = pathlib.Path(sys.argv[sys.argv.index("--library") + 1]).resolve() if "--library" in sys.argv else None
 PYTHON = None if COMETBFT or "--readme" in sys.argv else python_with_module("pandas", "scikit-learn")
 TUTORIALS = [["README.md", "docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
+             ["docs/use/spot-check.md"],
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md", "docs/clients/models.md"]]
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
