@@ -71,7 +71,7 @@ static void inside_exit(int status, void *context) {
 
 /* Any other abort takes its course. */
 static void inside_on_abort(int number) {
-    if (errno == ENOMEM) _exit(INSIDE_NO_MEMORY);
+    if (errno == ENOMEM) _exit(INSIDE_NO_MEMORY); // NOLINT(bugprone-signal-handler): POSIX allows errno here.
     (void)signal(number, SIG_DFL);
     (void)raise(number);
 }

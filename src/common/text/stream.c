@@ -31,7 +31,9 @@ static int stream_hand_over(void *context) {
 FILE *stream_open(char **ret_text, size_t *ret_bytes) {
     struct stream_memory *memory = malloc(sizeof *memory);
     CHECK(memory != NULL);
-    *memory = (struct stream_memory){{.is_unbounded = true}, ret_text, ret_bytes};
+    *memory = (struct stream_memory){.text.is_unbounded = true};
+    memory->ret_text = ret_text;
+    memory->ret_bytes = ret_bytes;
     FILE *stream =
         fopencookie(memory, "w", (cookie_io_functions_t){.write = stream_append, .close = stream_hand_over});
     CHECK(stream != NULL);
