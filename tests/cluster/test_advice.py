@@ -184,6 +184,14 @@ def jails_are_asked(web: Host, server: Fail2ban) -> None:
     sshd = server.jails.pop("sshd")
     assert "sshd is enabled, but fail2ban has not started it" in web.run("status --check", 1)
     server.jails["sshd"] = sshd | {"actions": ["credimus-setup"]}
+    server.jails["sshd"]["logpath"] = [f"{web.root}/gone.log", f"{web.root}/auth.log"]
+    assert f"sshd bans nobody, since it has lost its log file {web.root}/auth.log" in web.run("status --check", 1)
+    web.write("auth.log", "")
+    assert "log file" not in web.run("status --check", None)
+    server.jails["sshd"]["logpath"] = []
+    for backend in ("polling", "systemd"):
+        web.write("etc/fail2ban/jail.d/log.conf", f"[sshd]\nlogpath = /gone.log\nbackend = {backend}\n")
+        assert ("log file /gone.log" in web.run("status --check", None)) == (backend == "polling")
     server.awake.clear()
     assert web.run("status --check", 1).startswith("WARNING: fail2ban does not answer\n")
     server.awake.set()

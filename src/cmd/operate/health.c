@@ -127,6 +127,9 @@ static void health_judge_jails(const struct host_facts *host, json_t *troubles) 
                                               "See why: fail2ban-client -t. Then: systemctl restart fail2ban"};
     static const struct health_kind silent = {"jails", HEALTH_WARNING, "A JAIL DOES NOT REPORT",
                                               "credimus setup host --mend"};
+    static const struct health_kind blind = {
+        "jails", HEALTH_WARNING, "A JAIL HAS NO LOG",
+        "Bring the file back, or correct the jail's logpath. Then: systemctl restart fail2ban"};
     if (host->fail2ban == FAIL2BAN_STOPPED)
         health_add(troubles, stopped, "fail2ban is stopped, so nothing is reported");
     if (host->fail2ban == FAIL2BAN_LISTENING && host->running == NULL)
@@ -135,6 +138,9 @@ static void health_judge_jails(const struct host_facts *host, json_t *troubles) 
         const char *name = json_string_value(json_array_get(host->jails[JAIL_REPORTS], i));
         if (json_object_get(host->running, name) == NULL)
             health_add(troubles, absent, "the jail %s is enabled, but fail2ban has not started it", name);
+        if (json_object_get(host->blind, name) != NULL)
+            health_add(troubles, blind, "the jail %s bans nobody, since it has lost its log file %s", name,
+                       json_string_value(json_object_get(host->blind, name)));
         if (jails_runs_silently(host->running, name))
             health_add(troubles, silent, "the jail %s runs without the action that reports", name);
     }

@@ -1,7 +1,9 @@
 #include "cmd/operate/health_look.h"
 
+#include <errno.h>
 #include <glob.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "base/check.h"
 #include "cmd/follow/outlet_kinds.h"
@@ -75,6 +77,28 @@ static void health_look_at_settings(const char *root, struct host_facts *host) {
     }
 }
 
+/* A jail runs on without its files, and after a while no longer names them. One that reads the journal has none. */
+static void health_look_at_logs(const struct fail2ban_socket *server, const json_t *jails, const char *name,
+                                json_t *blind) {
+    json_t *paths = fail2ban_ask(server, (const char *const[]){"get", name, "logpath", NULL});
+    json_t *matches = fail2ban_ask(server, (const char *const[]){"get", name, "journalmatch", NULL});
+    char *backend = fail2ban_config_value(jails, name, "backend"),
+         *wanted = fail2ban_config_value(jails, name, "logpath");
+    bool is_gone =
+        paths != NULL && json_array_size(matches) == 0 && backend != NULL && strstr(backend, "systemd") == NULL;
+    const char *path = wanted;
+    for (size_t i = 0; i < json_array_size(paths); i++) {
+        path = json_string_value(json_array_get(paths, i));
+        is_gone &= stat(path, &(struct stat){0}) != 0 && errno == ENOENT;
+    }
+    if (is_gone && path != NULL && path[0] != '\0')
+        MUST(json_object_set_new_nocheck(blind, name, json_stringn_nocheck(path, strcspn(path, "\n"))));
+    free(wanted);
+    free(backend);
+    json_decref(matches);
+    json_decref(paths);
+}
+
 static void health_look_at_jails(const char *root, struct host_facts *host) {
     char folder[CONFIG_PATH_BYTES];
     (void)snprintf(folder, sizeof folder, "%s" FAIL2BAN_FOLDER, root);
@@ -82,11 +106,17 @@ static void health_look_at_jails(const char *root, struct host_facts *host) {
     for (enum jail_kind kind = JAIL_REPORTS; kind <= JAIL_TANGLED; kind++)
         host->jails[kind] = jails_of_kind(folder, jails, kind);
     host->skipped = fail2ban_config_value(jails, "DEFAULT", JAILS_SKIPPED_OPTION);
+    if (json_array_size(host->jails[JAIL_REPORTS]) > 0) {
+        const struct fail2ban_socket server = fail2ban_socket_in_haste(folder);
+        host->running = fail2ban_ask_jails(&server, "actions");
+        host->fail2ban = fail2ban_probe(&server);
+        host->blind = json_object();
+        for (size_t i = 0; i < json_array_size(host->jails[JAIL_REPORTS]); i++) {
+            const char *name = json_string_value(json_array_get(host->jails[JAIL_REPORTS], i));
+            if (json_object_get(host->running, name) != NULL) health_look_at_logs(&server, jails, name, host->blind);
+        }
+    }
     json_decref(jails);
-    if (json_array_size(host->jails[JAIL_REPORTS]) == 0) return;
-    const struct fail2ban_socket server = fail2ban_socket_in_haste(folder);
-    host->running = fail2ban_ask_jails(&server, "actions");
-    host->fail2ban = fail2ban_probe(&server);
 }
 
 /* On a member's machine root acts as the member's user, to whom the follower's files and fail2ban's socket are closed. */
@@ -223,6 +253,7 @@ void health_facts_free(struct health_facts *facts) {
     if (facts->host == NULL) return;
     for (size_t kind = 0; kind < JAIL_KINDS; kind++) json_decref(facts->host->jails[kind]);
     json_decref(facts->host->running);
+    json_decref(facts->host->blind);
     free(facts->host->skipped);
     free(facts->host);
 }

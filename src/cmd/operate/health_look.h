@@ -30,6 +30,7 @@ struct host_facts {
     enum fail2ban_state fail2ban;
     json_t *jails[JAIL_KINDS]; /* the names of the enabled ones, by fail2ban's files */
     json_t *running;           /* each jail's actions, by the server; NULL without an answer */
+    json_t *blind;             /* the jails whose log files are all gone, each with the path of one */
     char *skipped;             /* the owner's --skip-jails */
 };
 
