@@ -18,6 +18,7 @@ foreach name, arguments : {
   'list_meaning': [],
   'list_out': [],
   'logs': [],
+  'outputs': [],
   'predictions': [],
   'promise': [],
   'ownerless': [],

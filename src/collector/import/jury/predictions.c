@@ -196,6 +196,8 @@ static enum status predictions_read(struct importer *importer, struct input *inp
     if (!work->is_answers && receiver.piece_bytes < SIZE_MAX) reading.short_path = &receiver;
     enum status status = input_grouped_rows(importer, input, &reading, &work->accounts);
     work->predictions->rules_met |= reading.shares_guide ? reading.rules_met : UINT64_MAX;
+    if (status == STATUS_OK && work->has_new_classes) input_note_digits(importer, &reading);
+    work->has_new_classes = false;
     json_decref(topic);
     if (status != STATUS_OK || work->is_answers || work->seats[work->judge].input == input) return status;
     return importer_fail(importer, STATUS_MISSING,
@@ -249,7 +251,8 @@ static enum status predictions_read_all(struct importer *importer, const char *c
          bytes += inputs[loaded++].bytes)
         TRY(input_load(importer, places[loaded], &inputs[loaded]));
     for (size_t i = 0; i <= count; i++) texts[i] = slice_of(inputs[i].text, inputs[i].bytes);
-    if (work->predictions->hypotheses == NULL)
+    work->has_new_classes = work->predictions->hypotheses == NULL;
+    if (work->has_new_classes)
         work->predictions->hypotheses = upload_find_classes(texts, count + 1, &importer->guide);
     for (size_t i = 0; i < count + work->has_answers; i++) {
         work->is_answers = i == count;

@@ -20,6 +20,7 @@ struct predictions_work {
         unsigned forms;            /* a bit for each prediction_form that was found to agree with that */
     } seats[MEMBERS_MAX];
     const char *named, *numbered; /* a file that names its subjects, and one that doesn't */
+    bool has_new_classes;         /* that the files gave, and none was read by them yet */
     struct account_groups accounts;
 };
 

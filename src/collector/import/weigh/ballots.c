@@ -109,7 +109,8 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
     CHECK(count > 0);
     ballots->judges = json_array();
     ballots->subjects = json_array();
-    if (ballots->hypotheses == NULL) ballots->hypotheses = ballots_find_classes(&importer->guide, inputs, count);
+    const bool is_guessed = ballots->hypotheses == NULL;
+    if (is_guessed) ballots->hypotheses = ballots_find_classes(&importer->guide, inputs, count);
     json_t *topic = json_pack("{s:O}", "hypotheses", ballots->hypotheses);
     for (size_t i = 0; i < count && status == STATUS_OK; i++) {
         work.name = inputs[i].name;
@@ -123,6 +124,7 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
                                          .shares_guide = count > 1,
                                          .is_alone = count == 1};
         status = input_grouped_rows(importer, &inputs[i], &reading, &groups);
+        if (status == STATUS_OK && is_guessed && i == 0) input_note_digits(importer, &reading);
         rules_met |= reading.rules_met;
     }
     account_groups_print(&groups, importer);

@@ -73,6 +73,12 @@ enum status input_grouped_rows(struct importer *importer, struct input *input, s
     return STATUS_OK;
 }
 
+void input_note_digits(struct importer *importer, const struct upload_reading *reading) {
+    if (reading->name_of_one != NULL && !importer->is_json)
+        importer_note(importer, "the class 1 is called \"%s\"; to keep the digits, add --hypotheses 0,1",
+                      reading->name_of_one);
+}
+
 enum status input_check_rules(struct importer *importer, uint64_t rules_met) {
     for (uint32_t r = 0; r < importer->guide.columns.count; r++) {
         struct slice name = importer->guide.columns.list[r].right;

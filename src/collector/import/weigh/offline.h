@@ -17,6 +17,8 @@ enum status input_plain_rows(struct importer *importer, struct input *input, str
 /* The same for one of several files of votes, whose columns and counts go to `groups`. */
 enum status input_grouped_rows(struct importer *importer, struct input *input, struct upload_reading *reading,
                                struct account_groups *groups);
+/* Where the files gave the classes: says so if a reading has put words for their 0 and 1. */
+void input_note_digits(struct importer *importer, const struct upload_reading *reading);
 /* After files that share a guide: refuses a column that none of them had. */
 enum status input_check_rules(struct importer *importer, uint64_t rules_met);
 

@@ -34,6 +34,7 @@ static void classes_move(json_t *words, json_t *more) {
 enum classes_sign {
     CLASSES_MARKED,
     CLASSES_SHARES,
+    CLASSES_FRACTIONS, /* shares, without the features of 0 and 1 beside them */
     CLASSES_LOGARITHMS,
     CLASSES_PERCENTAGES,
     CLASSES_NUMBERS,
@@ -48,6 +49,7 @@ static bool classes_show(const struct survey_column *column, struct heading head
     if (sign == CLASSES_NUMBERS && heading.is_marked) return true;
     if (sign == CLASSES_NUMBERS && column->kind == HEADING_FLAG) return column->fractions > 0;
     if (column->kind != HEADING_OTHER && !scan_is(column->name, "true real")) return false;
+    if (sign == CLASSES_FRACTIONS) return column->fractions > 0 && column->large + column->negatives == 0;
     return sign == CLASSES_SHARES ? column->large + column->negatives == 0
                                   : sign != CLASSES_LOGARITHMS || column->positives == 0;
 }
@@ -87,6 +89,8 @@ static json_t *classes_by_sign(const struct survey *survey, const struct guide *
     const bool fits[CLASSES_SIGNS] = {
         [CLASSES_MARKED] = is_whole || is_percent || negatives > 0 || is_told,
         [CLASSES_SHARES] = is_whole && (fractions > 0 || survey->rows >= CLASSES_ONE_HOT_ROWS),
+        [CLASSES_FRACTIONS] =
+            classes_add_up(sums, survey->rows, judges, true) && survey->rows >= CLASSES_ONE_HOT_ROWS,
         [CLASSES_LOGARITHMS] = fractions > 0,
         [CLASSES_PERCENTAGES] = is_percent,
         [CLASSES_NUMBERS] = is_told || (fractions > 0 && (is_sure || survey_has_ids(survey)))};

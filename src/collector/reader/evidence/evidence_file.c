@@ -73,6 +73,11 @@ static void evidence_note_columns(struct evidence_file *file) {
         while (at < file->count && !survey_is_same(file->columns[at], column)) at++;
         if (at < file->count || at == CSV_FIELDS_MAX) continue;
         enum column_role role = file->row.roles[i];
+        const struct survey_column *surveyed = file->row.surveyed[i];
+        if ((role == COLUMN_VOTE || role == COLUMN_TRUTH) && layout->classes[i] < layout->count &&
+            surveyed->scores == surveyed->filled && survey_has_flags(surveyed) &&
+            scan_is(layout->names[layout->classes[i]], "yes pass"))
+            file->reading->name_of_one = (const char *)layout->names[layout->classes[i]].data;
         if (layout->shape != LAYOUT_LABELS && (role == COLUMN_LOGLIK || role == COLUMN_TYPE))
             (void)names_add(&scores, column.name);
         else
@@ -376,7 +381,7 @@ static enum status evidence_read_text(struct evidence_file *file, char *text, si
     if (!is_numbered && evidence_is_of_fasttext(slice_of(text, bytes)))
         return blame_line(
             ret_blame, 1, STATUS_BAD_FORMAT,
-            "this is fastText's output, which names no cases; with their ids in a file IDS, make a table: (echo id,prediction,confidence; awk '{print substr($1,10) \",\" $2}' FILE | paste -d, IDS -)");
+            "this is fastText's output, which names no cases; with their ids in a file IDS, make a table: (echo id,prediction,confidence; awk '{print substr($1,10) \",\" ($2>1?1:$2)}' FILE | paste -d, IDS -)");
     enum status status = is_numbered ? STATUS_NOT_FOUND : logs_read_lines(slice_of(text, bytes), reader);
     if (status != STATUS_NOT_FOUND) return status;
     if (file->reading->lacks_header)
@@ -629,10 +634,11 @@ json_t *upload_find_classes(const struct slice *texts, size_t count, const struc
 /* A value or a logger's format says more than a few columns of 0 and 1, and those say more than any other numbers. */
 json_t *upload_guess_topic(struct slice text, const struct guide *guide) {
     enum sniffed format = sniff_format(text);
+    /* Models write these, and reading one says how to convert it. */
+    if ((format >= SNIFFED_PARQUET && format <= SNIFFED_NUMPY) || (text.bytes > 0 && evidence_is_of_fasttext(text)))
+        return json_pack("{s:[ss]}", "hypotheses", "pass", "fail");
     if (text.bytes == 0 || (format != SNIFFED_EVIDENCE && format != SNIFFED_JSON && format != SNIFFED_TABLE))
         return NULL;
-    /* Reading these says what is wrong with them. */
-    if (evidence_is_of_fasttext(text)) return json_pack("{s:[ss]}", "hypotheses", "pass", "fail");
     if (evidence_guess_as(text, guide, EVIDENCE_UNKNOWN, false, NULL)) return json_pack("{s:{}}", "number");
     json_t *hypotheses = evidence_guess_classes(&text, 1, guide, false);
     if (hypotheses != NULL) return json_pack("{s:o}", "hypotheses", hypotheses);

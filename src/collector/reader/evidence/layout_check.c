@@ -75,14 +75,16 @@ enum status layout_check(struct evidence_row *row, const struct upload_reading *
         const struct survey_column *column = row->surveyed[i];
         TRY(layout_check_side(row, reading, i, ret_blame));
         if (!layout_passes_over(row, i) || (is_chosen && !may_be_confidence)) continue;
-        bool is_flag = may_be_confidence && survey_may_be_outcome(column) && survey_has_flags(column);
+        uint32_t named = may_be_confidence ? vote_named_in(row->terms.hypotheses, column->name) : PLAIN_NO_VOTE;
+        bool is_flag = may_be_confidence && (named != PLAIN_NO_VOTE || survey_may_be_outcome(column)) &&
+                       survey_has_flags(column);
         /* A pipe's first rows may all be "ok". */
         layout->is_watched[i] = is_flag || survey_has_hypotheses(column, row->terms.hypotheses) ||
                                 (lone != LAYOUT_NONE && row->roles[i] == COLUMN_STATUS && !survey_has_flags(column));
         if (!layout->is_watched[i]) continue;
-        if (row->roles[i] != COLUMN_TRUTH)
-            layout->classes[i] =
-                is_flag && layout->count == 2 ? vote_is_affirmative(row->terms.hypotheses, 1) : PLAIN_NO_VOTE;
+        if (is_flag && named == PLAIN_NO_VOTE && layout->count == 2)
+            named = vote_is_affirmative(row->terms.hypotheses, 1);
+        if (row->roles[i] != COLUMN_TRUTH) layout->classes[i] = named;
         layout->has_watched = true;
     }
     return STATUS_OK;

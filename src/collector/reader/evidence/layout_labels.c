@@ -137,41 +137,52 @@ static bool labels_average_to(const struct evidence_row *row, const uint32_t *co
     return true;
 }
 
-/* Beside a model's score, columns of 0 and 1 that no heading calls predictions are its features. They may be judges if the score is
- * their mean, and a single one may be the label. */
+/* Whether the score is far higher beside its 1 than beside its 0, as that of an ensemble is beside each of its judges. */
+static bool labels_follow_score(const struct survey_column *column) {
+    const struct survey_range *ranges = column->beside;
+    if (ranges[0].count == 0 || ranges[1].count == 0 || column->filled < SURVEY_TELLING_ROWS) return false;
+    double lead = ranges[0].sum / ranges[0].count - ranges[1].sum / ranges[1].count;
+    return (meaning_truth(dictionary_text(dictionary_next(&column->words, NULL))) == 1 ? lead : -lead) > 1.0 / 3;
+}
+
+/* Several may be judges who share a confidence, or whose mean the score is. A single one may be the label. */
+static bool labels_may_explain(const struct evidence_row *row, const uint32_t *columns, uint32_t count,
+                               const struct survey_column *score, bool has_truth) {
+    const struct survey_column *first = row->surveyed[columns[0]];
+    if (count > 1)
+        return words_occur(score->name, "conf*|certainty") || labels_average_to(row, columns, count, score);
+    return !has_truth || survey_may_be_confidence(score) || first->filled < SURVEY_TELLING_ROWS ||
+           survey_owner_beside(first, row->terms.hypotheses, 0, false) != PLAIN_NO_VOTE;
+}
+
+/* Beside a model's score, columns of 0 and 1 that no heading calls predictions are its features. */
 static enum status labels_drop_features(struct labels_work *labels) {
     struct evidence_row *row = labels->row;
-    const bool wants_scores = labels->reading->wants_scores;
     struct labels_found scores =
         labels_find_others(labels, LABELS_OF(HEADING_SCORE) | LABELS_PREDICTED, survey_has_shares);
     uint32_t features[CSV_FIELDS_MAX], count = 0;
-    if (row_has_belief(row) ? !wants_scores || !row->has[COLUMN_TRUTH] ||
-                                  (scores.count == 0 && !labels_have_scores(row) && !row->has[COLUMN_PROBABILITY])
-                            : scores.count == 0)
-        return STATUS_OK;
     for (uint32_t i = 0; i < row->record->count; i++) {
         const struct survey_column *column = row->surveyed[i];
-        if (!labels_are_in(labels, i, LABELS_OF(HEADING_OTHER)) || !survey_has_flags(column) ||
-            labels_have_own_score(column))
-            continue;
-        features[count++] = i;
+        if (row->roles[i] == COLUMN_PROBABILITY || row->roles[i] == COLUMN_LOGLIK)
+            scores = (struct labels_found){1, i};
+        if (labels_are_in(labels, i, LABELS_OF(HEADING_OTHER)) && survey_has_flags(column) &&
+            !labels_have_own_score(column))
+            features[count++] = i;
     }
-    if (count == 0) return STATUS_OK;
-    if (!row->has[COLUMN_VOTE] && !labels_have_scores(row) && labels_find(labels, LABELS_PREDICTED).count == 0) {
-        const struct survey_column *first = row->surveyed[features[0]],
-                                   *score = first->partner != NULL ? first->partner : row->surveyed[scores.first];
-        if (count == 1
-                ? !row->has[COLUMN_TRUTH] || survey_may_be_confidence(score) || first->filled < SURVEY_TELLING_ROWS ||
-                      survey_owner_beside(first, row->terms.hypotheses, 0, false) != PLAIN_NO_VOTE
-                : words_occur(score->name, "conf*|certainty") || labels_average_to(row, features, count, score))
-            return STATUS_OK;
-        if (!wants_scores)
-            return layout_refuse(row, scores.first, "may be a model's score beside its features; if it is, add",
-                                 COLUMN_VOTE, labels->blame);
-    } else if (!wants_scores) {
+    if (count == 0 || scores.count == 0) return STATUS_OK;
+    bool has_truth = row->has[COLUMN_TRUTH] || labels_find(labels, LABELS_DOUBTFUL).count > 0;
+    bool has_votes =
+        row->has[COLUMN_VOTE] || labels_have_scores(row) || labels_find(labels, LABELS_PREDICTED).count > 0;
+    if (has_votes ? !labels->reading->wants_scores || (count == 1 && !has_truth)
+                  : labels_may_explain(row, features, count, row->surveyed[scores.first], has_truth))
         return STATUS_OK;
-    }
-    while (count-- > 0) labels->kinds[features[count]] = HEADING_ASIDE;
+    bool are_judges = !labels->reading->wants_scores;
+    for (uint32_t i = 0; i < count; i++) are_judges &= labels_follow_score(row->surveyed[features[i]]);
+    if (are_judges) return STATUS_OK;
+    if (!labels->reading->wants_scores)
+        return layout_refuse(row, scores.first, "may be a model's score beside its features; if it is, add",
+                             COLUMN_VOTE, labels->blame);
+    while (count > 0) labels->kinds[features[--count]] = HEADING_ASIDE;
     return STATUS_OK;
 }
 
@@ -307,9 +318,10 @@ static enum status labels_take_confidence(struct labels_work *labels, uint32_t v
     bool is_one_of_many = vote == row->layout.nameless &&
                           labels_find_others(labels, LABELS_OF(HEADING_OTHER), survey_is_numeric).count > 0;
     if (!is_doubtful || row->has[COLUMN_SOURCE] || !(has_numbers || is_one_of_many)) return STATUS_OK;
-    return layout_refuse(row, vote,
-                         "may be the truth beside a model's numbers; name the column with the votes, as in",
-                         COLUMN_VOTE, labels->blame);
+    return layout_refuse(
+        row, vote,
+        "may be the truth beside a model's numbers; name the votes with --column vote=NAME, or if it is, add",
+        COLUMN_TRUTH, labels->blame);
 }
 
 /* A file without labels may have one number, or one flag, for one of two classes. */
@@ -322,6 +334,10 @@ static void labels_take_last(struct labels_work *labels) {
     else if (found.count == 0 && !row->has[COLUMN_TRUTH])
         found = labels_find(labels, kinds);
     if (found.count != 1 || row->layout.count != 2 || words_occur(row->record->names[found.first], "conf*|certainty"))
+        return;
+    /* Beside a logit, some other fraction is a feature. */
+    if (labels->kinds[found.first] == HEADING_OTHER &&
+        labels_find_others(labels, LABELS_OF(HEADING_SCORE), survey_is_numeric).count > 0)
         return;
     layout_assign(row, found.first, COLUMN_VOTE);
     if (row->surveyed[found.first]->scores > 0) row->layout.nameless = found.first;

@@ -86,10 +86,11 @@ struct upload_reading {
     uint32_t classes[HYPOTHESES_MAX];                  /* votes for each of `hypotheses` */
     const json_t *hypotheses;                          /* borrowed; NULL unless all rows are about the same */
     char samples[UPLOAD_SAMPLES][UPLOAD_SAMPLE_BYTES]; /* how the first votes were understood */
-    uint64_t rules_met; /* with `shares_guide`, a bit for each of the guide's columns that is here */
-    uint32_t votes;     /* without a doubt */
-    uint32_t readings;  /* those of the sides that are numbers */
-    uint32_t merged;    /* repeated votes */
+    const char *name_of_one; /* "yes" or "pass", if labels of 1 were read as that; else NULL */
+    uint64_t rules_met;      /* with `shares_guide`, a bit for each of the guide's columns that is here */
+    uint32_t votes;          /* without a doubt */
+    uint32_t readings;       /* those of the sides that are numbers */
+    uint32_t merged;         /* repeated votes */
     uint32_t rounded;
     struct names checked_column; /* that has the answers */
     uint64_t first_line;         /* of a table's rows */
