@@ -1,4 +1,4 @@
-"""What models really write gives the verdicts of their plain scores: as it stands, or with the advice of its refusals."""
+"""What models really write gives the verdicts of their plain scores: as it stands, or after the printed advice."""
 
 import csv
 import json
@@ -31,10 +31,19 @@ class Case(NamedTuple):
     def cells(self) -> dict[str, object]:
         label, own = int(self.p > 0.5), random.Random(self.id)
         return self._asdict() | {
-            "q": round(1 - self.p, 4), "percent": round(100 * self.p, 2), "logit": math.log(self.p / (1 - self.p)) if 0 < self.p < 1 else 0,
-            "sure": round(max(self.p, 1 - self.p), 4), "label": label, "name": NAMES[label], "grade": ("pass", "fail")[label], "other": 1 - label,
-            "cut": int(self.p > 0.3), "answer": NAMES[self.truth], "wrong": int(label != self.truth),
-            "flags": f"{own.randrange(2)},{own.randrange(2)}", "noise": own.random(),
+            "q": round(1 - self.p, 4),
+            "percent": round(100 * self.p, 2),
+            "logit": math.log(self.p / (1 - self.p)) if 0 < self.p < 1 else 0,
+            "sure": round(max(self.p, 1 - self.p), 4),
+            "label": label,
+            "name": NAMES[label],
+            "grade": ("pass", "fail")[label],
+            "other": 1 - label,
+            "cut": int(self.p > 0.3),
+            "answer": NAMES[self.truth],
+            "wrong": int(label != self.truth),
+            "flags": f"{own.randrange(2)},{own.randrange(2)}",
+            "noise": own.random(),
         }
 
 
@@ -86,6 +95,7 @@ class Outputs(unittest.TestCase):
             ("smoker,male,p0,p1,label", "{flags},{q},{p},{truth}", "", 0),
             ("smoker,male,probability,label", "{flags},{p},{truth}", "--column truth=label", 0),
             ("smoker,male,legit,fraud,target", "{flags},{q},{p},{truth}", "", 0),
+            ("credit_score,p_legit,p_fraud,truth", "{logit},{q},{p},{answer}", "", 0),
             ("status,probability,truth", "{name},{sure},{answer}", "", 0),
             ("fraud,truth,source,quality", "{p},{answer},{wrong},bad", WORDED, 0),
             ("legit,fraud,truth,error", "{q},{p},{answer},{wrong}", "", 1),
@@ -108,7 +118,10 @@ class Outputs(unittest.TestCase):
             with self.subTest(header=header, row=row):
                 meant = sides(obey(f"combine {write('plain.csv', 'p0,p1,truth', '{q},{p},{truth}')} {CALIBRATED}"))
                 self.assertGreater(len(meant), 40)
-                self.assertEqual(sides(obey(f"combine {write('t.csv', header, row)} {CALIBRATED} {options}", refusals, choices)), meant)
+                self.assertEqual(
+                    sides(obey(f"combine {write('t.csv', header, row)} {CALIBRATED} {options}", refusals, choices)),
+                    meant,
+                )
 
     def test_each_model_of_a_table_keeps_its_scores(self) -> None:
         meant = sides(obey(f"combine {write('t.csv', 'a:1,b:1,truth', '{p},{p},{truth}')} {CALIBRATED} {NUMBERED}"))
@@ -120,7 +133,12 @@ class Outputs(unittest.TestCase):
             ("smoker,male,ratio,a_prob,b_prob", "{flags},{noise},{p},{p}", 1),
         ]:
             with self.subTest(header):
-                self.assertEqual(sides(obey(f"combine {write('t.csv', header + ',truth', row + ',{truth}')} {CALIBRATED}", refusals)), meant)
+                self.assertEqual(
+                    sides(
+                        obey(f"combine {write('t.csv', header + ',truth', row + ',{truth}')} {CALIBRATED}", refusals)
+                    ),
+                    meant,
+                )
 
     def test_a_plain_jury_gets_the_sides(self) -> None:
         grades = "--hypotheses pass,fail"
@@ -187,7 +205,9 @@ class Outputs(unittest.TestCase):
             self.assertEqual(obey(cast, 1), meant)
             self.assertIn('no column "typo"', run(f"{cast} --column ignore=error --column ignore=typo").stderr)
 
-            question = re.findall("[0-9a-f]{32,}", obey(f"ask {member.directory} --title Good? --hypotheses pass,fail --json"))[0]
+            question = re.findall(
+                "[0-9a-f]{32,}", obey(f"ask {member.directory} --title Good? --hypotheses pass,fail --json")
+            )[0]
             for header, row, mistake in [
                 ("question,status,probability", question + ",{grade},{sure}", ""),
                 ("fail_risk", "{p}", "probability=fail_risk"),
@@ -217,14 +237,18 @@ class Outputs(unittest.TestCase):
 
     def test_a_batch_goes_by_its_custom_ids(self) -> None:
         reply = {"status_code": 200, "body": {"id": "chatcmpl-1", "choices": [{"message": {"content": "fail"}}]}}
-        Path("t.jsonl").write_text(json.dumps({"id": "batch_req_1", "custom_id": "a", "response": reply, "error": None}))
+        Path("t.jsonl").write_text(
+            json.dumps({"id": "batch_req_1", "custom_id": "a", "response": reply, "error": None})
+        )
         for options in ("", "--column vote=response.body.choices.message.content"):
             self.assertEqual(sides(obey(f"combine t.jsonl ./t.jsonl --hypotheses pass,fail {options}")), {"a": True})
 
     def test_renamed_digits_are_announced(self) -> None:
         write("t.csv", "y_true,y_pred,y_prob", "{truth},{label},{p}")
         for options in ("", CALIBRATED):
-            self.assertIn(f'1 is called "yes"; to keep the digits, add {NUMBERED}', run(f"combine ./t.csv t.csv {options}").stderr)
+            self.assertIn(
+                f'1 is called "yes"; to keep the digits, add {NUMBERED}', run(f"combine ./t.csv t.csv {options}").stderr
+            )
             self.assertRegex(obey(f"combine ./t.csv t.csv {options} {NUMBERED}"), ',decided,"?1')
 
     def test_what_is_not_read_is_named(self) -> None:

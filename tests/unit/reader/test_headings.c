@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "../seed.h"
 #include "import/jury/predictions.h"
 #include "reader/evidence/heading.h"
 #include "text/dictionary.h"
@@ -183,7 +184,7 @@ static void no_heading_turns_a_vote(void **state) {
         0);
     for (size_t i = 0; i < files.gl_pathc; i++) headings_gather(files.gl_pathv[i], &headings);
     globfree(&files);
-    print_message("seed %u, %zu headings\n", headings_seed, headings.count);
+    print_message("%zu headings\n", headings.count);
     for (struct slice rest = slice_of_text("status error y_pred tlp to_ids device"); rest.bytes > 0;)
         assert_non_null(dictionary_find(&headings, scan_word(&rest)));
     for (enum headings_use use = FOR_QUESTION; use < HEADINGS_USES; use++)
@@ -195,7 +196,6 @@ static void no_heading_turns_a_vote(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {cmocka_unit_test(no_heading_turns_a_vote)};
-    const char *seed = getenv("SEED");
-    headings_seed = seed != NULL ? (unsigned short)strtoul(seed, NULL, 10) : 1;
+    headings_seed = (unsigned short)seed_of_run();
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -32,6 +32,7 @@ static void classes_move(json_t *words, json_t *more) {
 /* Headings. */
 
 enum classes_sign {
+    CLASSES_MARKED_SHARES, /* without a feature such as "credit_score" */
     CLASSES_MARKED,
     CLASSES_SHARES,
     CLASSES_FRACTIONS, /* shares, without the features of 0 and 1 beside them */
@@ -45,7 +46,8 @@ static bool classes_show(const struct survey_column *column, struct heading head
     if (heading.word.bytes == 0 || !survey_is_numeric(column) ||
         (column->role != COLUMN_REMARK && column->role != COLUMN_VOTE))
         return false;
-    if (sign == CLASSES_MARKED) return heading.is_marked && (column->kind != HEADING_MODEL || column->fractions > 0);
+    if (sign == CLASSES_MARKED_SHARES && column->large + column->negatives > 0) return false;
+    if (sign <= CLASSES_MARKED) return heading.is_marked && (column->kind != HEADING_MODEL || column->fractions > 0);
     if (sign == CLASSES_NUMBERS && heading.is_marked) return true;
     if (sign == CLASSES_NUMBERS && column->kind == HEADING_FLAG) return column->fractions > 0;
     if (column->kind != HEADING_OTHER && !scan_is(column->name, "true real")) return false;
@@ -86,16 +88,17 @@ static json_t *classes_by_sign(const struct survey *survey, const struct guide *
     double judges = count > 0 ? (double)columns / (double)count : 1;
     bool is_whole = classes_add_up(sums, survey->rows, judges, fractions == 0),
          is_percent = classes_add_up(sums, survey->rows, 100 * judges, false);
+    bool is_exact = survey->rows >= CLASSES_ONE_HOT_ROWS && classes_add_up(sums, survey->rows, judges, true);
     const bool fits[CLASSES_SIGNS] = {
+        [CLASSES_MARKED_SHARES] = is_exact,
         [CLASSES_MARKED] = is_whole || is_percent || negatives > 0 || is_told,
         [CLASSES_SHARES] = is_whole && (fractions > 0 || survey->rows >= CLASSES_ONE_HOT_ROWS),
-        [CLASSES_FRACTIONS] =
-            classes_add_up(sums, survey->rows, judges, true) && survey->rows >= CLASSES_ONE_HOT_ROWS,
+        [CLASSES_FRACTIONS] = is_exact,
         [CLASSES_LOGARITHMS] = fractions > 0,
         [CLASSES_PERCENTAGES] = is_percent,
         [CLASSES_NUMBERS] = is_told || (fractions > 0 && (is_sure || survey_has_ids(survey)))};
     if ((count >= 2 || (sign == CLASSES_NUMBERS && count == 1 && are_shares)) && fits[sign] &&
-        (is_sure || is_told || sign == CLASSES_MARKED || !survey_has_times(survey)))
+        (is_sure || is_told || sign <= CLASSES_MARKED || !survey_has_times(survey)))
         return words;
     json_decref(words);
     return NULL;

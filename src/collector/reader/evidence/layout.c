@@ -119,6 +119,7 @@ static enum status layout_check_rest(const struct evidence_row *row, const struc
         if (!layout_is_open(row, i) || !survey_is_numeric(column) || column->kind >= HEADING_FLAG ||
             (layout->is_aside[i] && column->fractions == 0) || heading.word.bytes == 0)
             continue;
+        if (layout->shape == LAYOUT_COLUMNS && layout->scale <= SCALE_PROBABILITIES && column->large > 0) continue;
         bool is_alike = layout->scale >= SCALE_LOGARITHMS
                             ? column->negatives > 0 || (layout->is_shifted && column->fractions > 0)
                             : layout->shape == LAYOUT_ONE_OF_TWO && survey_has_shares(column);

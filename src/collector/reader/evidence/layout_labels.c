@@ -165,7 +165,8 @@ static enum status labels_drop_features(struct labels_work *labels) {
         const struct survey_column *column = row->surveyed[i];
         if (row->roles[i] == COLUMN_PROBABILITY || row->roles[i] == COLUMN_LOGLIK)
             scores = (struct labels_found){1, i};
-        if (labels_are_in(labels, i, LABELS_OF(HEADING_OTHER)) && survey_has_flags(column) &&
+        if (labels_are_in(labels, i, LABELS_OF(HEADING_OTHER)) &&
+            (survey_has_flags(column) || (row->layout.count == 2 && column->scores == column->filled)) &&
             !labels_have_own_score(column))
             features[count++] = i;
     }

@@ -142,12 +142,12 @@ enum status layout_check_unnamed(const struct evidence_row *row, struct blame *r
     uint32_t count = 0, scores = 0;
     double sum = 0;
     bool are_shares = true;
-    /* Beside columns that are called scores, other numbers are features. */
+    /* Beside columns that are called scores, other numbers are features. A single one is no class's. */
     for (uint32_t i = 0; i < row->record->count; i++)
         scores += layout_is_open(row, i) && row->surveyed[i]->kind == HEADING_SCORE;
     for (uint32_t i = 0; i < row->record->count; i++) {
         if (!layout_is_open(row, i) || row->surveyed[i]->fractions == 0 || row->surveyed[i]->filled == 0) continue;
-        if (scores >= 2 && row->surveyed[i]->kind != HEADING_SCORE) continue;
+        if ((scores >= 2) != (row->surveyed[i]->kind == HEADING_SCORE)) continue;
         are_shares &= survey_has_shares(row->surveyed[i]);
         names[count++] = row->record->names[i];
         sum += row->surveyed[i]->sum / row->surveyed[i]->filled;
