@@ -1,5 +1,6 @@
 """scripts/run-tests under a real Meson: every way to skip is named, and the last line only counts."""
 
+import re
 import unittest
 
 from project import ROOT, Project, skips
@@ -66,6 +67,22 @@ class RunTests(Project):
         self.assertEqual(
             self.ending("whole", expect=1)[1:], ["every test was skipped", "0 passed, 0 failed, 1 skipped"]
         )
+
+    def test_the_cpu_time_of_children_counts(self) -> None:
+        self.configure({"busy": "import os, time\nif os.fork(): os.wait()\nelse:\n while time.process_time() < 1: 0"})
+        seconds = re.findall(r" s +([\d.]+) s .*busy$", self.call("scripts/run-tests", "build"), re.M)
+        self.assertGreaterEqual(float(*seconds), 1)
+
+    def test_one_that_a_signal_ends_has_failed(self) -> None:
+        self.configure({"killed": "import os\nos.kill(os.getpid(), 15)"})
+        self.assertEqual(self.ending(expect=1)[-1], "0 passed, 1 failed, 0 skipped")
+
+    def test_only_the_seed_changes_hashes_and_fresh_memory(self) -> None:
+        self.configure({"a": "import os\nprint(hash('a'), os.environ['MALLOC_PERTURB_'], file=open('seen', 'a'))"})
+        for variables in ({}, {}, {"SEED": "7"}):
+            self.ending(**variables)
+        first, second, seeded = (set(line.split()) for line in self.read("build/seen").splitlines())
+        self.assertEqual((second, seeded & first), (first, set()))
 
     def test_what_is_repeated_whole_is_no_longer_named(self) -> None:
         part = "skips.can_try('data', skips.unset('DATA'))"
