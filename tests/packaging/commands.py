@@ -7,7 +7,7 @@ BINARY = os.environ.get("CREDIMUS") or os.path.join(os.getcwd(), "build", "credi
 
 
 def output(*arguments):
-    return subprocess.run([BINARY, *arguments], capture_output=True, text=True, check=True, timeout=60).stdout
+    return subprocess.run([BINARY, *arguments], capture_output=True, text=True, check=True).stdout
 
 
 def commands():

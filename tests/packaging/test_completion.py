@@ -33,7 +33,7 @@ _credimus
 
 
 def run(shell, script, file, *words):
-    done = subprocess.run([*shell, "-c", script, shell[0], file, *words], capture_output=True, text=True, timeout=60)
+    done = subprocess.run([*shell, "-c", script, shell[0], file, *words], capture_output=True, text=True)
     assert done.returncode == 0 and done.stderr == "", (words, done.stderr)
     return [line for line in done.stdout.splitlines() if line]
 

@@ -33,10 +33,10 @@ int main(void) {
 
 class RunTests(Project):
     def configure(self, tests: dict[str, str], more: str = "") -> None:
-        lines = ["project('credimus')", more]
+        lines = ["project('credimus')", "add_test_setup('long', timeout_multiplier: 40, is_default: true)", more]
         for name, code in tests.items():
             self.write(f"{name}.py", PYTHON + code)
-            suite = name if name in ("main", "slow") else "room"
+            suite = name if name in ("main", "cluster", "slow") else "room"
             lines.append(f"test('{name}', find_program('python3'), args: files('{name}.py'), suite: '{suite}')")
         self.write("meson.build", "\n".join(lines))
         self.call("meson", "setup", "build")
@@ -84,15 +84,21 @@ class RunTests(Project):
         first, second, seeded = (set(line.split()) for line in self.read("build/seen").splitlines())
         self.assertEqual((second, seeded & first), (first, set()))
 
+    def test_members_and_slow_tests_run_side_by_side(self) -> None:
+        self.configure({"cluster": "open('pipe').read()", "slow": "open('pipe', 'w')"})
+        self.call("mkfifo", "build/pipe")
+        self.assertEqual(self.ending("--tier", "rest"), ["2 passed, 0 failed, 0 skipped"])
+
     def test_what_is_repeated_whole_is_no_longer_named(self) -> None:
         part = "skips.can_try('data', skips.unset('DATA'))"
-        self.configure({"part": part, "main": "skips.require(skips.unset('DATA'))", "slow": part, "bad": "sys.exit(1)"})
-        self.assertEqual(self.ending("--tier", "all", expect=1)[-1], "2 passed, 1 failed, 1 skipped")
+        whole = "skips.require(skips.unset('DATA'))"
+        self.configure({"part": part, "main": whole, "cluster": "", "slow": part, "bad": "sys.exit(1)"})
+        self.assertEqual(self.ending("--tier", "all", expect=1)[-1], "3 passed, 1 failed, 1 skipped")
         self.ending("--skipped", DATA="here")
         skipped, failed, counts = self.ending("--count", expect=1)
         self.assertEqual(skipped, "skipped in part: slow: data: DATA is not set")
         self.assertRegex(failed, "^failed: .*bad$")
-        self.assertEqual(counts, "3 passed, 1 failed, 0 skipped")
+        self.assertEqual(counts, "4 passed, 1 failed, 0 skipped")
 
 
 skips.require(skips.missing("meson", "cc"))
