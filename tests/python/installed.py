@@ -53,4 +53,6 @@ if __name__ == "__main__":
     wanted, test = (sys.argv[2].split(","), sys.argv[3:]) if sys.argv[1] == "--with" else ([], sys.argv[1:])
     if (found := python_with_module(*wanted)) is None:
         sys.exit(skips.SKIPPED)
-    os.execve(found, [found, "-B", *test], {**os.environ, "PYTHONPATH": str(SOURCE / "tests" / "cluster")})
+    # pip has compiled nothing. What one test imports is compiled once, for all.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    os.execve(found, [found, *test], {**os.environ, "PYTHONPATH": str(SOURCE / "tests" / "cluster")})

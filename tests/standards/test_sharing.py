@@ -5,6 +5,7 @@ usage: test_sharing.py BUILD_FOLDER SOURCE_FOLDER
 """
 
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -46,7 +47,7 @@ def install(build: pathlib.Path) -> str:
                 [sys.executable, "-m", "venv", str(folder)], check=True, capture_output=True, timeout=SECONDS_MAX
             )
             subprocess.run(
-                [str(python), "-m", "pip", "install", "--quiet", *PACKAGES],
+                [str(python), "-m", "pip", "install", "--quiet", "--no-compile", *PACKAGES],
                 check=True,
                 capture_output=True,
                 timeout=SECONDS_MAX,
@@ -64,6 +65,7 @@ def run(*arguments: str) -> str:
 
 
 def main() -> None:
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # only what is imported gets compiled, and only once
     python = install(pathlib.Path(sys.argv[1]))
     run(python, str(SOURCE / "tests" / "standards" / "feeds.py"))
     with Cluster(4) as cluster, tempfile.TemporaryDirectory() as name:  # type: ignore[no-untyped-call]
