@@ -1,14 +1,16 @@
-/* Schedules the ledger scrub (ledger/scrub.h). After a few steps it sleeps 100 times as long as they took, so it
- * uses about 1 % of a core and of the disk on any hardware. Repairs are committed with the next turn. Whole files
+/* Schedules the ledger scrub (ledger/scrub.h). After a few steps it sleeps 100 times as long as they took, up to
+ * a limit, so it uses about 1 % of a core and of the disk. Repairs are committed with the next turn. Whole files
  * are looked for more often, as are proposals that wait and gaps in the log. */
 #include "ledger/scrub.h"
 #include "base/beat.h"
 #include "base/check.h"
+#include "base/num.h"
 #include "node/state.h"
 
 enum {
     RESTS_PER_LOOK = 100,
     REST_LEAST_MS = 100,
+    REST_MOST_MS = 2000, /* a step also takes long when the whole process was held up */
     SCRUB_BEAT_MS = 1000,
     SCRUB_STEPS = 10, /* on one beat, unless they take longer than this: */
     SCRUB_STEPS_NS = 5000000,
@@ -34,7 +36,7 @@ static void on_scrub(uv_timer_t *timer) {
     bool has_ended = false;
     for (unsigned i = 0; i < SCRUB_STEPS && !has_ended && uv_hrtime() - begun_ns < SCRUB_STEPS_NS; i++)
         has_ended = ledger_scrub(node->ledger, (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_usec);
-    uint64_t rest_ms = (uv_hrtime() - begun_ns) * RESTS_PER_LOOK / 1000000;
+    uint64_t rest_ms = num_min_u64((uv_hrtime() - begun_ns) * RESTS_PER_LOOK / 1000000, REST_MOST_MS);
     scrub_schedule(node,
                    has_ended ? REST_BETWEEN_MS : rest_ms + beat_wait(uv_now(node->loop) + rest_ms, SCRUB_BEAT_MS));
 }
