@@ -26,7 +26,7 @@ KEY           ?=
 REPOSITORY    ?= apt-repository
 SUITES        ?= bookworm trixie
 ARCHITECTURES ?= amd64 arm64
-# WITH=browser adds the browser's tests to `make check` and `make check-all`.
+# WITH=browser adds the browser's tests to `make check-all`.
 WITH   ?=
 # `make lint TIDY=no` leaves out clang-tidy, its slowest part.
 TIDY   ?= yes
@@ -80,7 +80,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all quick check check-all check-rest release-check servers third-party upgrades analyzer asan-cluster detectors jails power interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
+.PHONY: all quick check check-all check-rest optimised release-check servers third-party upgrades analyzer asan-cluster detectors jails power interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -89,12 +89,11 @@ all: ## build the binary (build/credimus), installing missing packages first
 	@$(NINJA) $(BUILD)
 
 quick: ## only build what check runs (build-quick/)
-	$(ENSURE) $(if $(BROWSING),browser,quick)
+	$(ENSURE) quick
 	$(call with_tests,$(QUICK),$(QUICK_OPTIONS))
 	@$(NINJA) $(QUICK)
 
 check: quick ## build and run the quick tests: units, vectors, scenarios, and the main job with real members
-	@$(if $(BROWSING),scripts/install-npm $(QUICK)/browser)
 	@scripts/run-tests $(QUICK) $(TIER) quick
 
 check-all: ## build and run all tests, the browser's only with WITH=browser; the last line counts them
@@ -104,6 +103,10 @@ check-all: ## build and run all tests, the browser's only with WITH=browser; the
 check-rest: ## only those tests of check-all that check leaves out
 	$(BUILD_TESTS)
 	@scripts/run-tests $(BUILD) $(TIER) rest
+
+optimised: ## the tests of check, on the fully optimised build that users install
+	$(BUILD_TESTS)
+	@scripts/run-tests $(BUILD) $(TIER) quick
 
 release-check: ## run every long check once, later only those that a fix concerns, and print a table (hours; needs root; ONLY="asan fuzz")
 	@scripts/release-check $(BUILD)-release-check $(ONLY)

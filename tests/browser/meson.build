@@ -8,5 +8,5 @@ foreach name : ['verify', 'page', 'lists', 'promises', 'juries']
 endforeach
 # These need node alone.
 test('browser claims', find_program('run.py'), args: ['claims'], env: claims_environment, depends: claims,
-  suite: ['vectors', 'browser'])
-test('browser epochs', find_program('run.py'), args: ['epochs'], suite: ['vectors', 'browser'])
+  suite: ['vectors', 'browser', 'slow'])
+test('browser epochs', find_program('run.py'), args: ['epochs'], suite: ['vectors', 'browser', 'slow'])
