@@ -17,6 +17,7 @@ from cometbft import Node
 SANITIZED = "CREDIMUS_SANITIZED" in os.environ  # the program's memory is then the sanitizer's, and says nothing
 ENGINE = os.environ.get("CREDIMUS_ENGINE", "native")  # of every cluster that names none, from rules 3 on
 SEED = int(os.environ.get("SEED") or 1)
+WATCHDOG_S = 300  # ends a wait that hangs, and is too long for a busy machine to reach
 
 
 # Abstract sockets, named after ports: they keep other tests off those ports until this process ends.
@@ -105,7 +106,7 @@ class Member:
                 return log.read().count(words)
         before = count()
         self.process.send_signal(signal.SIGHUP)
-        self.cluster.wait_until(lambda: count() > before, f"the log says: {words}", seconds=30)
+        self.cluster.wait_until(lambda: count() > before, f"the log says: {words}")
 
     def start(self, *options):
         self.log = open(os.path.join(self.directory, "log"), "ab")
@@ -119,11 +120,11 @@ class Member:
             self.node.stop()
         if self.process is not None:
             self.process.send_signal(number)
-            self.process.wait(30)
+            self.process.wait(WATCHDOG_S)
             self.process = None
             self.log.close()
 
-    def connection(self, timeout=60):
+    def connection(self, timeout=WATCHDOG_S):
         host, port = self.config["api"].rsplit(":", 1)
         if "tls" in self.config:
             trust = ssl.create_default_context(cafile=os.path.join(self.directory, "tls-ca.crt"))
@@ -239,7 +240,7 @@ class Cluster:
             return False
 
     @staticmethod
-    def wait_until(condition, what, seconds=120):
+    def wait_until(condition, what, seconds=WATCHDOG_S):
         """Waits for something to become true. The limit is a watchdog, never a claim about speed."""
         end = time.monotonic() + seconds
         while time.monotonic() < end:

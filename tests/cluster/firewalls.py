@@ -93,7 +93,7 @@ class Machine:
         return (self.folder / f"{name}.log").read_text()
 
     def await_log(self, words: str, name: str = "follower") -> None:
-        Cluster.wait_until(lambda: words in self.log(name), f"{name} says: {words}", seconds=60)
+        Cluster.wait_until(lambda: words in self.log(name), f"{name} says: {words}")
 
     def stop(self, name: str = "follower") -> int:
         self.processes[name].terminate()
@@ -113,7 +113,7 @@ class Machine:
 
         (self.folder / "keys").write_text(f"# for tests\n{BOUNCER_KEY}\n")
         self.follow("--bouncers", "127.0.0.1:8081", "--bouncer-keys", "keys", *options)
-        Cluster.wait_until(listens, "the follower listens", seconds=60)
+        Cluster.wait_until(listens, "the follower listens")
 
     def start_bouncer(self, interval: str, kind: str = "firewall", **more: str) -> subprocess.Popen[bytes]:
         """Debian's, with its packaged settings but for these. It can reach no server but the follower."""
@@ -151,7 +151,7 @@ class Machine:
 
     def await_verdicts(self, dropped: Iterable[str] = (), passed: Iterable[str] = ()) -> None:
         senders, expected = [*dropped, *passed], list(passed)
-        Cluster.wait_until(lambda: self.lets_in(*senders) == expected, f"of {senders}, {expected} get in", seconds=60)
+        Cluster.wait_until(lambda: self.lets_in(*senders) == expected, f"of {senders}, {expected} get in")
 
     def elements(self, table: str = "credimus_threats") -> int:
         objects = json.loads(self.run("nft", "--json", "list", "table", "inet", table))["nftables"]

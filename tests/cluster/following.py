@@ -11,7 +11,7 @@ import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 
-from cluster import Cluster, Member, Refused, reserve_port
+from cluster import WATCHDOG_S, Cluster, Member, Refused, reserve_port
 
 TOPIC = "v1/topics/threats"
 
@@ -101,7 +101,7 @@ class Follower:
     def stop(self, number: int = signal.SIGTERM) -> None:
         if self.process is not None:
             self.process.send_signal(number)
-            status, self.process = self.process.wait(60), None
+            status, self.process = self.process.wait(WATCHDOG_S), None
             assert status == (0 if number == signal.SIGTERM else -number), status
 
     def log(self) -> str:
@@ -127,7 +127,7 @@ class Follower:
 
     def await_listed(self, subject: str, is_listed: bool = True) -> None:
         self.cluster.wait_until(
-            lambda: (subject in self.listed()) == is_listed, f"{subject} is listed: {is_listed}", seconds=60
+            lambda: (subject in self.listed()) == is_listed, f"{subject} is listed: {is_listed}"
         )
 
     def processes(self) -> list[int]:

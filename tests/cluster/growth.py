@@ -46,7 +46,7 @@ class Load(threading.Thread):
 def until_height(cluster: Cluster, members: list[Member], question: str, height: int, ack: str = "local") -> None:
     """With "committed", a block has at most one item of each member: too little work for an early snapshot."""
     loads = [Load(member, question, ack) for member in members]
-    cluster.wait_until(lambda: members[0].status()["height"] > height, f"height {height}", seconds=300)
+    cluster.wait_until(lambda: members[0].status()["height"] > height, f"height {height}")
     for load in loads:
         load.end()
 

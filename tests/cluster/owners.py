@@ -77,7 +77,7 @@ class Machine:
     def says(self, pattern: str, line: str = "status --check") -> None:
         try:
             Cluster.wait_until(
-                lambda: re.search(pattern, self.run(line, None), re.M | re.S), f"{line} says {pattern}", 30
+                lambda: re.search(pattern, self.run(line, None), re.M | re.S), f"{line} says {pattern}"
             )
         except AssertionError:
             print(self.run(line, None), (self.root / "log").read_text()[-2000:])

@@ -7,7 +7,7 @@ import os
 import threading
 import time
 
-from cluster import Refused
+from cluster import WATCHDOG_S, Refused
 from network import NetCluster
 
 BASE_THRESHOLD = "3/4"
@@ -194,7 +194,7 @@ class Story:
             self.watch.stopping.set()
         self.cluster.__exit__(kind, value, trace)
 
-    def wait(self, what, condition, seconds=240):
+    def wait(self, what, condition, seconds=WATCHDOG_S):
         self.cluster.wait_until(condition, f"{self.title}: {what}", seconds)
 
     def all_up(self, member):

@@ -17,7 +17,7 @@ def peer(member: Member, other: Member) -> dict:
 
 
 def await_link(cluster: Cluster, member: Member, other: Member) -> None:
-    cluster.wait_until(lambda: peer(member, other).get("link"), f"m{member.number} is linked to m{other.number}", 60)
+    cluster.wait_until(lambda: peer(member, other).get("link"), f"m{member.number} is linked to m{other.number}")
 
 
 def card_of(cluster: Cluster, member: Member) -> str:

@@ -139,7 +139,7 @@ def behind(
             with socket.create_connection(("127.0.0.1", port), 1):
                 return True
 
-        cluster.wait_until(listens, f"the proxy listens: {(folder / 'out').read_text()}", 30)
+        cluster.wait_until(listens, f"the proxy listens: {(folder / 'out').read_text()}")
         check(cluster, member, port, tokens)
         origin = f"http://127.0.0.1:{port}" if make in (nginx_sample, caddy_sample) else ""
         assert json.loads(ask(port, "/taxii2/", tokens["read"])[1])["api_roots"] == [f"{origin}/taxii2/root/"]

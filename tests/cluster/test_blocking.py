@@ -45,7 +45,7 @@ def says(root: Path, pattern: str, *words: object, expect: int = 0) -> str:
         return re.search(pattern, said[0], re.S) is not None
 
     try:
-        Cluster.wait_until(matches, f"{words} say {pattern}", 60)
+        Cluster.wait_until(matches, f"{words} say {pattern}")
     except AssertionError:
         print(said[0])
         raise

@@ -111,7 +111,7 @@ def a_follower_lets_nothing_expire_by_a_jump(site: Site) -> None:
         environment = machine(YEAR) | {"FAKETIME_FROM": str(int(time.time()) + 3)}
         follower = subprocess.Popen(site.follow(), env=environment, stderr=file)
     try:
-        site.wait_until(lambda: "has jumped" in log.read_text(), "the follower notices the jump", seconds=30)
+        site.wait_until(lambda: "has jumped" in log.read_text(), "the follower notices the jump")
     finally:
         follower.terminate()
         follower.wait()

@@ -64,7 +64,7 @@ def fail2ban_reports_each_ban_once(cluster: Cluster) -> None:
         return subprocess.Popen([UNPACKED / "usr/bin/fail2ban-server", "-c", folder, "-xf", "start"], env=environment)
 
     def await_log(words: str) -> None:
-        cluster.wait_until(lambda: words in (folder / "log").read_text(), f"fail2ban says: {words}", seconds=60)
+        cluster.wait_until(lambda: words in (folder / "log").read_text(), f"fail2ban says: {words}")
 
     server = start()
     await_log("Jail 'sshd' started")

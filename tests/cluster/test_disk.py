@@ -216,11 +216,11 @@ def the_owner_can_still_take_back() -> None:
         for command in (("unban", "192.0.2.3"), ("token revoke", "spare"), ("source remove", "web")):
             cluster.fill(0)
             cluster.run(*command[0].split(), member.directory, command[1])
-        cluster.wait_until(lambda: banned(member) == [b"192.0.2.4"], "one ban is left", 30)
+        cluster.wait_until(lambda: banned(member) == [b"192.0.2.4"], "one ban is left")
         cluster.fill(0)
         said = subprocess.run([cluster.binary, "unblock", member.directory, "192.0.2.4"], capture_output=True, text=True).stderr
         assert "your own hosts let 192.0.2.4 through" in said, said
-        cluster.wait_until(lambda: banned(member) == [], "the hosts block none of them", 30)
+        cluster.wait_until(lambda: banned(member) == [], "the hosts block none of them")
         cluster.make_room()
         reserve = os.path.join(member.directory, "reserve")
         cluster.wait_until(lambda: os.path.getsize(reserve) == RESERVE_BYTES, "the reserve is whole again")

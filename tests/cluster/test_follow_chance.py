@@ -80,10 +80,10 @@ class Play:
         fresh = certificate(self.cluster.members[0])
         text, published = verified(self.cluster, fresh), self.mirror.www / TOPIC / "certificate"
         self.cluster.wait_until(
-            lambda: self.follower.output.read_text() == text, "the follower has the list", seconds=60
+            lambda: self.follower.output.read_text() == text, "the follower has the list"
         )
         self.cluster.wait_until(
-            lambda: entries(published.read_bytes()) == entries(fresh), "the mirror has it", seconds=60
+            lambda: entries(published.read_bytes()) == entries(fresh), "the mirror has it"
         )
         assert json.loads(verified(self.cluster, published.read_bytes(), "--json"))["height"] <= height(
             self.cluster.members[0]

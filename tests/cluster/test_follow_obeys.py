@@ -29,7 +29,6 @@ def await_verdicts(follower: Follower, blocked: str, free: str = "") -> None:
     Cluster.wait_until(
         lambda: [one for one in f"{blocked} {free}".split() if blocks(follower, one)] == blocked.split(),
         f"{blocked} are blocked, and not {free}",
-        60,
     )
 
 

@@ -67,14 +67,14 @@ def alone_the_own_list_is_the_list() -> None:
             if turn % 25 == 24:
                 member.post("/v1/hosts/mail/retract", "")
             cluster.wait_until(
-                lambda: copy.read() == set(entries(certificate(member))), f"they agree in turn {turn}", 30
+                lambda: copy.read() == set(entries(certificate(member))), f"they agree in turn {turn}"
             )
             seen |= copy.read()
         assert len(seen) > 10
         tell([member], [f"11.0.{i >> 8}.{i & 255}" for i in range(9000)])  # several portions
         restart(cluster, member)
         assert b"\nsince 0\n" in member.get(f"/{TOPIC}/own?since={copy.position}")
-        cluster.wait_until(lambda: OwnList(member).read() == set(entries(certificate(member))), "they agree", 30)
+        cluster.wait_until(lambda: OwnList(member).read() == set(entries(certificate(member))), "they agree")
 
 
 def blocks(follower: Follower, address: str) -> bool:
@@ -90,7 +90,7 @@ def a_group_grows_and_halts() -> None:
 
         def await_blocked(*addresses: str, is_blocked: bool = True) -> None:
             cluster.wait_until(
-                lambda: all(blocks(follower, a) == is_blocked for a in addresses), f"{addresses}: {is_blocked}", 60
+                lambda: all(blocks(follower, a) == is_blocked for a in addresses), f"{addresses}: {is_blocked}"
             )
 
         host.post("192.0.2.1\n192.0.2.2")

@@ -26,14 +26,14 @@ def causes(member: Member) -> dict[str, str]:
 
 
 def await_cause(member: Member, cause: str, words: str) -> None:
-    Cluster.wait_until(lambda: words in causes(member).get(cause, ""), f"{cause}: {words}", 30)
+    Cluster.wait_until(lambda: words in causes(member).get(cause, ""), f"{cause}: {words}")
     assert f'credimus_cause{{cause="{cause}"}} 1' in member.get("/metrics").decode()
     said = member.cluster.run("status", member.directory)
     assert words in said or words.replace(" at 127.0.0.1", "") in said, "a host is named, and its address is in its row"
 
 
 def await_health(member: Member) -> None:
-    Cluster.wait_until(lambda: causes(member) == {}, "the member is well", 60)
+    Cluster.wait_until(lambda: causes(member) == {}, "the member is well")
 
 
 def start(member: Member) -> None:
@@ -116,7 +116,7 @@ def a_follower_says_what_it_does_not_apply_and_mends_its_files() -> None:
         follower.await_listed("192.0.2.1")
         cluster.wait_until((folder / "head").exists, "the mirror is there")
         shutil.rmtree(follower.www / "v1")
-        cluster.wait_until((folder / "head").exists, "the mirror is back", 30)
+        cluster.wait_until((folder / "head").exists, "the mirror is back")
         assert b"192.0.2.1" in (folder / "certificate").read_bytes()
 
         broken.touch()

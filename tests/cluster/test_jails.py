@@ -117,7 +117,7 @@ class Host:
         log = self.root / "log"
         log.write_text("")
         with self.running("fail2ban-server", "-c", self.etc, "-xf", "start"):
-            Cluster.wait_until(lambda: len(re.findall("Jail '.*' started", log.read_text())) == jails, "all jails", 300)
+            Cluster.wait_until(lambda: len(re.findall("Jail '.*' started", log.read_text())) == jails, "all jails")
             yield
 
 
@@ -211,11 +211,11 @@ def lifts_reach_fail2ban(host: Host, line: str, member: Path) -> None:
         assert len(banned()) == 5
         hostile = f"0.0.0.0/0\t{now}\n{kept}\t{now + 9999}\n--all\t{now}\n$(true)\t{now}\n{'9' * 9999}\n\0\n"
         lift(f"{hostile}{newer}\t{earlier}\n{lifted}\t{now}\n2001:db8::/64\t{now}\n")
-        Cluster.wait_until(lambda: banned() == {newer, linked, kept}, "the lifted bans end", 60)
+        Cluster.wait_until(lambda: banned() == {newer, linked, kept}, "the lifted bans end")
         # None of these unbans went back to the member, as the owner's own does.
         host.client("unban", kept)
         listed = lambda what: "\tlisted\t" in host.run(BINARY, "lookup", member, what, expect=None)  # noqa: E731
-        Cluster.wait_until(lambda: not listed(kept) and listed(lifted), "only the owner's unban counts", 60)
+        Cluster.wait_until(lambda: not listed(kept) and listed(lifted), "only the owner's unban counts")
         advice = re.findall("To end that: fail2ban-client (.*)", host.run(BINARY, "why", newer))
         host.client(*advice[0].split())
         assert "lifted fail2ban's own ban" in host.run(BINARY, "unban", linked, expect=None) and not banned()
@@ -255,7 +255,7 @@ def a_restored_ban_leaves_the_firewall(host: Host, service_restarts: bool) -> No
             if service_restarts:
                 running.enter_context(service)
             lift()
-            Cluster.wait_until(lambda: steps.read_text().split() == ["ban", "ban", "unban"], "the unban comes last", 30)
+            Cluster.wait_until(lambda: steps.read_text().split() == ["ban", "ban", "unban"], "the unban comes last")
 
 
 def main() -> None:

@@ -58,7 +58,7 @@ def a_halted_group() -> None:
             one.report("--for", "15s", "203.0.113.1")
         await_certified(host, "203.0.113.1")
         partner.kill()
-        cluster.wait_until(lambda: "stale_since_us" in member.status(), "the group is halted", seconds=40)
+        cluster.wait_until(lambda: "stale_since_us" in member.status(), "the group is halted")
         said = cluster.run("unban", member.directory, OWNER, "2001:db8:1::9")
         assert "STILL" not in said and {OWNER, "2001:db8:1::/64"}.isdisjoint(host.listed()), said
         assert "is not blocked on this member's hosts." in cluster.run("why", member.directory, OWNER)
@@ -174,7 +174,7 @@ def a_lift_does_not_undo_a_running_group() -> None:
         assert OWNER in host.listed()
         for other in cluster.members[2:]:
             other.kill()
-        cluster.wait_until(lambda: "stale_since_us" in member.status(), "the group is halted", seconds=40)
+        cluster.wait_until(lambda: "stale_since_us" in member.status(), "the group is halted")
         assert "only until the group goes on" in cluster.run("unban", member.directory, OWNER)
         assert OWNER not in host.listed()
         for other in cluster.members[2:]:
@@ -301,7 +301,7 @@ def an_unblock_holds_or_says_so() -> None:
 
         for undone in address, network:
             cluster.run("unblock", member.directory, address)
-            cluster.wait_until(lambda: objections() == {address: True, network: True}, "the group has both", seconds=30)
+            cluster.wait_until(lambda: objections() == {address: True, network: True}, "the group has both")
             cluster.run("unblock", member.directory, "--undo", undone)
             assert objections() == {}
         cluster.run("unblock", member.directory, address)

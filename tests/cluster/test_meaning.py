@@ -123,7 +123,7 @@ def a_marking_leaves_with_the_verdict(cluster: Cluster) -> None:
         page = cluster.members[0].get("/taxii2/root/collections/verdicts/objects/")
         return [thing for thing in page.get("objects", []) if "amber.out" in thing.get("pattern", "")]
 
-    cluster.wait_until(served, "the verdict over TAXII", 20)
+    cluster.wait_until(served, "the verdict over TAXII")
     assert served()[0]["object_marking_refs"] == [AMBER], served()
     del exported["created_by_ref"]  # or it would be refused as the group's own
     assert counts(cluster, json.dumps([exported]), "--ask")["tlp_amber"] == 1

@@ -59,7 +59,7 @@ def rotate(member: Machine) -> None:
     key = re.search("[0-9a-f]{64}", run("key", "next", member.directory))[0]
     member.process.send_signal(signal.SIGHUP)
     run("member", "propose", member.directory, "replace-key", member.name, key)
-    Cluster.wait_until(lambda: status(member)["epoch"] > epoch, "the new key", 60)
+    Cluster.wait_until(lambda: status(member)["epoch"] > epoch, "the new key")
 
 
 def busy_member(work: Path) -> tuple[Machine, Machine]:
@@ -124,7 +124,7 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
         """On a busy machine, the first try may leave it in the spool."""
         run("report", *host, subject)
         flush = [BINARY, "report", "--flush", "--spool", copy.root / "spool"]
-        Cluster.wait_until(lambda: subprocess.run(flush, check=False).returncode == 0, f"{subject} is sent", 60)
+        Cluster.wait_until(lambda: subprocess.run(flush, check=False).returncode == 0, f"{subject} is sent")
 
     copy.start()
     url = "https://" + json.loads((copy.directory / "config.json").read_text())["api"]
@@ -135,11 +135,11 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
         # These may be empty or absent at a start, so the member must have looked since.
         # It has once it misses another file.
         (other := copy.directory / "joining.json").rename(copy.root / other.name)
-        Cluster.wait_until(lambda: other.name in said_by_status(copy), "a look at the files", 60)
+        Cluster.wait_until(lambda: other.name in said_by_status(copy), "a look at the files")
         (copy.root / other.name).rename(other)
     path.unlink(missing_ok=True) if is_deleted else path.write_bytes(b"")
     if row not in MADE_AT_A_START | NEEDLESS and not (is_deleted and row in MAY_BE_DELETED):
-        Cluster.wait_until(lambda: is_back() or is_named(), f"{what}, and is back or named", 60)
+        Cluster.wait_until(lambda: is_back() or is_named(), f"{what}, and is back or named")
         return
     stop(copy)
     copy.start()
@@ -151,7 +151,7 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
     assert "file_lost" not in str(status(copy)["causes"]), what
     if row in MADE_AT_A_START and not name.endswith("-wal"):
         is_there = path.exists if name == "started" else is_back
-        Cluster.wait_until(lambda: is_there() or is_named(), f"{what}, and is back or named", 60)
+        Cluster.wait_until(lambda: is_there() or is_named(), f"{what}, and is back or named")
 
 
 def damage(work: Path) -> None:
@@ -231,7 +231,7 @@ def recipes(work: Path) -> None:
         else:
             assert "sightings.db is missing" in run("config", "check", member.directory, expect=1)
         member.start()
-        Cluster.wait_until(lambda member=member: not status(member)["causes"], "it has recovered", 60)
+        Cluster.wait_until(lambda member=member: not status(member)["causes"], "it has recovered")
         run("config", "check", member.directory)
     ban(mail, OFFICE, LOST, expect=1)
     is_well(members, EARLY, LOST)

@@ -90,7 +90,7 @@ def it_outlasts_reloads(site: Site, wall: Machine) -> None:
 def a_quarrel_is_named(wall: Machine) -> None:
     """A second follower claims the same table."""
     wall.start("rival", *wall.following("--nftables", state="rival"))
-    Site.wait_until(lambda: "keeps changing" in wall.log() + wall.log("rival"), "one of them complains", seconds=60)
+    Site.wait_until(lambda: "keeps changing" in wall.log() + wall.log("rival"), "one of them complains")
     assert wall.stop("rival") == 0
     wall.await_verdicts(LISTED, [ALLOWED])
 

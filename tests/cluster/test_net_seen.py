@@ -19,7 +19,7 @@ def main() -> None:
             with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as answer:
                 return {decision["value"] for decision in json.load(answer) or []}
 
-        cluster.wait_until(lambda: decisions() == set(expected), f"the decisions are {expected}", seconds=60)
+        cluster.wait_until(lambda: decisions() == set(expected), f"the decisions are {expected}")
 
     network.enter()
     with Cluster(1) as cluster, Follower(cluster, "web") as follower:

@@ -22,5 +22,5 @@ with Cluster(4, engine="native") as cluster:
     propose(cluster, others, 0, change="key", member=f"m{one.number}", key=fresh)
     one.start()
     in_epoch(cluster, cluster.members, 1)
-    cluster.wait_until(lambda: others[0].show(question)["items"] == REPORTS, "its reports are executed", 30)
+    cluster.wait_until(lambda: others[0].show(question)["items"] == REPORTS, "its reports are executed")
     print("acknowledged reports outlive a kill and a new key")

@@ -40,7 +40,7 @@ def listed(member: Machine) -> set[str]:
 
 
 def lists(member: Machine, *addresses: str) -> None:
-    Cluster.wait_until(lambda: listed(member) == set(addresses), f"{member.name} lists {addresses}", 60)
+    Cluster.wait_until(lambda: listed(member) == set(addresses), f"{member.name} lists {addresses}")
 
 
 def report(member: Machine, *addresses: str) -> None:
@@ -77,7 +77,7 @@ def join(work: Path, name: str, members: list[Machine]) -> Machine:
     for member in members:
         member.admit(answered)
     for member in (*members, newcomer):
-        Cluster.wait_until(lambda member=member: name in member.group()[0], f"{name} is in", 60)
+        Cluster.wait_until(lambda member=member: name in member.group()[0], f"{name} is in")
         member.await_handover()
     return newcomer
 

@@ -204,7 +204,7 @@ def an_empty_list_is_certified_at_once() -> None:
             height = json.loads(cluster.run("group", "continue", member.directory, "--json", *options))["after_height"]
             member.start()
             ready(cluster, member)
-            cluster.wait_until(lambda height=height: member.status()["height"] > height, "it signs", seconds=30)
+            cluster.wait_until(lambda height=height: member.status()["height"] > height, "it signs")
 
 
 def second_histories_raise_alarms() -> None:
@@ -231,7 +231,7 @@ def second_histories_raise_alarms() -> None:
             report([member], f"{count}.example", ack="final")
         host.process.send_signal(signal.SIGCONT)
         host.await_listed("2.example")
-        cluster.wait_until(lambda: "signed a second history" in host.log(), "the alarm is raised", seconds=30)
+        cluster.wait_until(lambda: "signed a second history" in host.log(), "the alarm is raised")
         host.stop()
 
         replace_key(1)
@@ -278,7 +278,7 @@ def a_certificate_is_renewed() -> None:
         for shift_days, days, left in ((-2400, 3650, 1250), (-2500, 3650, 3650), (-900, 820, 820), (400, 820, 820)):
             certify(shift_days, days)
             member.start()
-            cluster.wait_until(lambda left=left: days_left() == left, f"{left} days are left", seconds=30)
+            cluster.wait_until(lambda left=left: days_left() == left, f"{left} days are left")
             host.once(source(member), "--own", "--ca", str(folder / "tls-ca.crt"))
         assert "api.example" in cluster.run("tls", "new", member.directory)
 

@@ -107,7 +107,7 @@ def a_stalled_handshake_lets_the_member_sleep_and_stop(cluster: Cluster) -> None
     with socket.create_connection((host, int(port)), 30) as stalled:
         stalled.sendall(b"\x16\x03\x01\x02\x00\x01")
         member.status()
-        cluster.wait_until(lambda: stat.read_text().rpartition(")")[2].split()[0] == "S", "it sleeps", seconds=30)
+        cluster.wait_until(lambda: stat.read_text().rpartition(")")[2].split()[0] == "S", "it sleeps")
         process = member.process
         member.kill(signal.SIGTERM)
         assert process.returncode == 0

@@ -50,7 +50,7 @@ def gives_way(machine: Machine) -> bool:
 
 
 def wait(condition: object, what: str) -> None:
-    Cluster.wait_until(lambda: condition() or time.sleep(0.2), what, 90)
+    Cluster.wait_until(lambda: condition() or time.sleep(0.2), what)
 
 
 def proofs(machine: Machine) -> list:

@@ -30,7 +30,7 @@ import cometbft
 import pages  # pylint: disable=wrong-import-position
 from pages import same  # pylint: disable=wrong-import-position
 import skips
-from cluster import free_base_port  # pylint: disable=wrong-import-position
+from cluster import WATCHDOG_S, free_base_port  # pylint: disable=wrong-import-position
 from installed import python_with_module
 
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
@@ -41,7 +41,6 @@ TUTORIALS = [["README.md", "docs/trust/defences.md"], ["docs/use/lists.md", "doc
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md", "docs/clients/models.md"]]
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
-SECONDS_MAX = 120
 WAITING = re.compile(r"^credimus [a-z ]+: waiting for .*\n", re.MULTILINE)  # only a slow machine prints these
 # Between two blocks a user takes longer than the members take to tell one another: until those that answer have one height.
 SETTLE = """settling=0
@@ -107,7 +106,7 @@ def run_page(blocks, folder):
     try:
         settle = SETTLE.replace("{ports}", " ".join(str(base + 1000 + i) for i in range(MEMBERS_MAX)))
         commands = [settle + as_typed(block, base) for block, _ in blocks]
-        said, done = pages.run([*commands, end], work, environment, SECONDS_MAX, subprocess.STDOUT)
+        said, done = pages.run([*commands, end], work, environment, WATCHDOG_S, subprocess.STDOUT)
     finally:
         end_members(work)
     assert len(said) == len(blocks) + 1, f"the shell ended with {done.returncode} after {len(said) - 1} blocks:\n{done.stdout}"
