@@ -48,6 +48,7 @@ foreach scenario : scenarios + rules
 endforeach
 
 # Seeds that found a bug once, under the rules that they found it with.
+pinned = find_program('pinned')
 seeds = {
   'sealed fork': ['--byzantine', '1', '--faults', '30', '--changes', '40', '--network', 'wan', '--seed', '70056'],
   'own batches that wait for ever': ['--faults', '10', '--accidents', '6', '--seed', '3148'],
@@ -56,7 +57,7 @@ seeds = {
   'new key for a member that asks what it signed': ['--accidents', '10', '--changes', '20', '--seed', '307'],
 }
 foreach name, arguments : seeds
-  test(name, simulate, args: ['--members', '4', '--rules', '3', '--shrink', '0'] + arguments, suite: 'scenario')
+  test(name, pinned, args: [simulate, '--members', '4', '--rules', '3', '--shrink', '0'] + arguments, suite: 'scenario')
 endforeach
 foreach members : ['2', '4', '7']
   test('twins convict nobody among ' + members, sweep, args: ['--members', members, '--twins', '30', '--seconds', '120', '--every', '4000',
@@ -69,20 +70,20 @@ foreach name, seed : {
   'a damaged vote of the epoch before': '6878',
   'a member is waited for again in a later epoch': '7725',
 }
-  test(name, sweep, args: ['--members', '7', '--accidents', '15', '--faults', '10', '--changes', '10', '--every', '2000', '--seconds', '30',
+  test(name, pinned, args: [sweep, '--members', '7', '--accidents', '15', '--faults', '10', '--changes', '10', '--every', '2000', '--seconds', '30',
     '--rules', '3', '--seed', seed, '--shrink', '0'], suite: ['scenario', 'slow'])
 endforeach
 
-test('clocks step forward under the external engine', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
+test('clocks step forward under the external engine', pinned, args: [sweep, '--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--external', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '274',
   '--rules', '5', '--shrink', '0'], suite: ['scenario', 'slow'])
-test('a removed member is greeted without pause', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
+test('a removed member is greeted without pause', pinned, args: [sweep, '--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '9100015',
   '--rules', '5', '--shrink', '0'], suite: ['scenario', 'slow'])
-test('an exception inside an objection lists nothing', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
+test('an exception inside an objection lists nothing', pinned, args: [sweep, '--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '12280661',
   '--rules', '6', '--upgrade', '--shrink', '0'], suite: ['scenario', 'slow'])
-test('a rival of a batch on hold is a proof at once', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
+test('a rival of a batch on hold is a proof at once', pinned, args: [sweep, '--members', '4', '--byzantine', '1', '--attack', 'improviser',
   '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '42', '--rules', '7',
   '--shrink', '0'], suite: ['scenario', 'slow'])
 test('covers come and go over a crowd while members restart', sweep, args: ['--members', '4', '--byzantine', '1', '--attack',
@@ -107,20 +108,20 @@ foreach name, arguments : {
     '--shrink', '0'] + arguments, suite: ['scenario', 'slow'])
 endforeach
 
-test('a lifted ban does not return while its member catches up', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
+test('a lifted ban does not return while its member catches up', pinned, args: [sweep, '--members', '2', '--hosts', '4', '--faults', '20',
   '--accidents', '10', '--seconds', '30', '--every', '0', '--seed', '110', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
 
-test('an objection that is made while its member catches up stands', sweep, args: ['--members', '4', '--hosts', '6', '--faults', '20',
+test('an objection that is made while its member catches up stands', pinned, args: [sweep, '--members', '4', '--hosts', '6', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '30', '--vacant', '1', '--seed', '1', '--rules', '7', '--shrink', '0'],
   suite: ['scenario', 'slow'])
 
-test('an objection is undone while it moves to a renewed lane', sweep, args: ['--members', '4', '--hosts', '5', '--faults', '20',
+test('an objection is undone while it moves to a renewed lane', pinned, args: [sweep, '--members', '4', '--hosts', '5', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--images', '20', '--seed', '114', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
-test('a clock that steps an hour ahead lets an idle member forget subjects', sweep, args: ['--members', '1', '--faults', '30',
+test('a clock that steps an hour ahead lets an idle member forget subjects', pinned, args: [sweep, '--members', '1', '--faults', '30',
   '--accidents', '2', '--topics', '--seconds', '30', '--seed', '500003', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
-test('the one who remembers is in a view that it cannot prove', sweep, args: ['--members', '2', '--hosts', '4', '--faults', '20',
+test('the one who remembers is in a view that it cannot prove', pinned, args: [sweep, '--members', '2', '--hosts', '4', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 foreach name, arguments : {
@@ -131,28 +132,28 @@ foreach name, arguments : {
     + arguments, suite: ['scenario', 'slow'])
 endforeach
 
-test('a founder loses the block that admits its partner', sweep, args: ['--members', '1', '--vacant', '4', '--changes', '120',
+test('a founder loses the block that admits its partner', pinned, args: [sweep, '--members', '1', '--vacant', '4', '--changes', '120',
   '--seconds', '30', '--faults', '10', '--accidents', '10', '--seed', '500046', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
-test('a clock steps towards the block that shows the lists to be fresh', sweep, args: ['--members', '2', '--faults', '60',
+test('a clock steps towards the block that shows the lists to be fresh', pinned, args: [sweep, '--members', '2', '--faults', '60',
   '--accidents', '40', '--seconds', '30', '--every', '4000', '--seed', '61235159', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
 
-test('a ban is taken back while its report moves to a renewed lane', sweep, args: ['--members', '7', '--hosts', '8', '--faults', '20',
+test('a ban is taken back while its report moves to a renewed lane', pinned, args: [sweep, '--members', '7', '--hosts', '8', '--faults', '20',
   '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '20', '--vacant', '1', '--seed', '1016', '--rules', '7', '--shrink', '0'],
   suite: ['scenario', 'slow'])
 
-test('a recovering member does not drown on a slow link', sweep, args: ['--members', '4', '--accidents', '2', '--network', 'wan',
+test('a recovering member does not drown on a slow link', pinned, args: [sweep, '--members', '4', '--accidents', '2', '--network', 'wan',
   '--bandwidth', '8', '--seconds', '90', '--every', '4000', '--seed', '9116002', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 foreach name, seed : {
   'an accident waits while a newcomer has a damaged ledger': '9113030',
   'an admission is made and withdrawn after all had settled': '9113470',
 }
-  test(name, sweep, args: ['--members', '3', '--vacant', '1', '--changes', '60', '--faults', '60', '--accidents', '40', '--seconds', '30',
+  test(name, pinned, args: [sweep, '--members', '3', '--vacant', '1', '--changes', '60', '--faults', '60', '--accidents', '40', '--seconds', '30',
     '--every', '4000', '--seed', seed, '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 endforeach
 
-test('a clock steps back after its last batch ended in a crash', sweep, args: ['--members', '1', '--hosts', '3', '--faults', '60',
+test('a clock steps back after its last batch ended in a crash', pinned, args: [sweep, '--members', '1', '--hosts', '3', '--faults', '60',
   '--seconds', '30', '--every', '8000', '--seed', '9102300', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 # The sweep's stand-in signatures must not hide this attack.
@@ -175,18 +176,18 @@ if get_option('b_sanitize') == 'none' and not quick
     suite: ['scenario', 'planted-bugs', 'slow'])
 endif
 
-test('a ban that was taken back does not return with an old batch', sweep, args: ['--members', '1', '--vacant', '3', '--faults', '20', '--seconds', '30',
+test('a ban that was taken back does not return with an old batch', pinned, args: [sweep, '--members', '1', '--vacant', '3', '--faults', '20', '--seconds', '30',
   '--every', '4000', '--hosts', '5', '--changes', '60', '--accidents', '6', '--seed', '1', '--rules', '9', '--shrink', '0'],
   suite: ['scenario', 'slow'])
 
-test('a height is certified between the failure of a disk and the next commit', sweep, args: ['--members', '4', '--faults', '30',
+test('a height is certified between the failure of a disk and the next commit', pinned, args: [sweep, '--members', '4', '--faults', '30',
   '--seed', '34', '--rules', '9', '--shrink', '0'], suite: ['scenario', 'slow'])
 
-test('a liar votes twice while a member is too far behind to read votes', sweep, args: ['--members', '16', '--byzantine', '3',
+test('a liar votes twice while a member is too far behind to read votes', pinned, args: [sweep, '--members', '16', '--byzantine', '3',
   '--accidents', '15', '--faults', '10', '--every', '4000', '--seconds', '30', '--seed', '41', '--rules', '9', '--shrink', '0'],
   suite: ['scenario', 'slow'])
 
-test('all lose their ledgers in turn as an epoch ends, and ask for a successor', sweep, args: ['--members', '2', '--vacant', '2',
+test('all lose their ledgers in turn as an epoch ends, and ask for a successor', pinned, args: [sweep, '--members', '2', '--vacant', '2',
   '--changes', '120', '--seconds', '30', '--accidents', '20', '--topics', '--seed', '19', '--rules', '9', '--shrink', '0'],
   suite: ['scenario', 'slow'])
 
