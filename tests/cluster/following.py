@@ -79,7 +79,7 @@ class Follower:
     def line(self, *words: str) -> list[str]:
         return ["follow", *words, "--genesis", self.genesis or self.cluster.genesis, "--state", str(self.state)]
 
-    def start(self, *words: str, interval: str = "0.05") -> None:
+    def start(self, *words: str, interval: str = "0.05", **variables: str) -> None:
         with open(self.directory / "log", "ab") as log:
             self.process = subprocess.Popen(
                 [
@@ -91,6 +91,7 @@ class Follower:
                     f"127.0.0.1:{self.port}",
                 ],
                 stderr=log,
+                env=os.environ | variables,
             )
         self.cluster.wait_until(lambda: self.metric("height") >= 0, "the follower has started")
 

@@ -3,6 +3,7 @@ python = find_program('python3')
 cluster_environment = environment({'CREDIMUS': credimus.full_path()})
 # `make check` runs these, the main job; all others that start members wait for `make check-all`.
 main_job = ['backup', 'first_steps', 'follow', 'kill', 'report', 'setup', 'net firewall']
+false_clock = shared_module('false_clock', 'false_clock.c', override_options: ['b_sanitize=none'])
 foreach name, arguments : {
   'abci': [],
   'access': [],
@@ -45,7 +46,7 @@ foreach name, arguments : {
   'feed': [],
   'follow': [],
   'follow_chance': [],
-  'follow_obeys': [],
+  'follow_obeys': [false_clock],
   'follow_own': [],
   'feed_manners': [],
   'first_steps': [],
@@ -140,8 +141,7 @@ no_idle_timeout = shared_module('no_idle_timeout', 'no_idle_timeout.c',
 test('cluster consumers', python, args: [files('test_consumers.py'), no_idle_timeout], env: cluster_environment,
   suite: 'cluster', depends: credimus)
 
-test('cluster clock', python, args: [files('test_clock.py'), shared_module('false_clock', 'false_clock.c',
-  override_options: ['b_sanitize=none'])], env: cluster_environment, suite: 'cluster', depends: credimus)
+test('cluster clock', python, args: [files('test_clock.py'), false_clock], env: cluster_environment, suite: 'cluster', depends: credimus)
 
 test('cluster library', python, args: [files('test_library.py'), shared_module('other_library', 'other_library.c')],
   env: cluster_environment, suite: 'cluster', depends: credimus)

@@ -1,5 +1,5 @@
 """Hosts obey their owner: the member's allow list and objections, whatever the group does, and their own allow list,
-whatever has become of its files. `test_follow_obeys.py SEED STORY` runs one story."""
+whatever has become of its files. `test_follow_obeys.py FALSE_CLOCK STORY` runs one story."""
 
 import ipaddress
 import json
@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from cluster import Cluster, Member, Refused
+from cluster import WATCHDOG_S, Cluster, Member, Refused
 from following import TOPIC, Follower, Handler, Server, relay, source, tell
 from hosts import Host
 
@@ -223,14 +223,16 @@ def no_list_is_enforced_without_the_members_word() -> None:
 
         def serve(request: Handler) -> None:
             is_own = "/own?" in request.path
-            assert not is_own or may_answer.wait(120)
+            assert not is_own or may_answer.wait(WATCHDOG_S)
             body, status = relay(member, request)
             request.send_file(body[: body.rindex(cuts[0])] if is_own and cuts else body, status)
 
-        server.answer, began = serve, time.monotonic()
-        follower.start(server.url, "--own", "-o", str(follower.output))
+        server.answer = serve
+        # It waits for ten seconds by its own clock, which outlast the watchdog.
+        slow = {"LD_PRELOAD": os.path.abspath(sys.argv[1]), "FAKETIME_SLOWER": str(WATCHDOG_S // 9)}
+        follower.start(server.url, "--own", "-o", str(follower.output), **slow)
         cluster.wait_until(lambda: follower.metric("height") > 0, "it has the group's list")
-        assert not follower.output.exists() or time.monotonic() - began > 9, "it has not waited for its member"
+        assert not follower.output.exists(), "it has not waited for its member"
         may_answer.set()
         await_verdicts(follower, "192.0.2.2", "192.0.2.1")
 

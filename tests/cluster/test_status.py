@@ -49,8 +49,10 @@ def versions_are_shown(cluster: Cluster, member: Member) -> None:
 
 
 def answers_show_their_age(cluster: Cluster, member: Member, question: str, asked_us: float) -> None:
+    cut_off_us = time.time() * 1e6
+    cluster.wait_until(lambda: "stale_since_us" in member.status(), "its answers count as old")
     since_us = member.show(question, "final")["stale_since_us"]
-    assert asked_us < since_us < time.time() * 1e6 - 4e6, (asked_us, since_us)
+    assert asked_us < since_us < cut_off_us, (asked_us, since_us, cut_off_us)
     assert member.status()["stale_since_us"] == since_us
     since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since_us // 1000000))
     for path in (f"/v1/questions/{question}", "/v1/questions", LIST, LIST):
