@@ -3,6 +3,8 @@ python = find_program('python3')
 cluster_environment = environment({'CREDIMUS': credimus.full_path()})
 # `make check` runs these, the main job; all others that start members wait for `make check-all`.
 main_job = ['backup', 'first_steps', 'follow', 'kill', 'report', 'setup', 'net firewall']
+# The longest start first, so that none runs alone at the end. Before them come those that would have to empty the queue.
+longest = ['days', 'feed_order', 'lab', 'lifts', 'promise', 'public_lists', 'recovery', 'retention', 'rot', 'rounds', 'setup']
 false_clock = shared_module('false_clock', 'false_clock.c', override_options: ['b_sanitize=none'])
 foreach name, arguments : {
   'abci': [],
@@ -112,7 +114,7 @@ foreach name, arguments : {
   'list_words': [],
 }
   test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments, env: cluster_environment,
-    suite: ['cluster'] + (name in main_job ? ['main'] : []), depends: credimus)
+    suite: ['cluster'] + (name in main_job ? ['main'] : []), depends: credimus, priority: name in longest ? 1 : 0)
 endforeach
 
 foreach part : ['alone', 'group', 'pair', 'files']
@@ -122,12 +124,13 @@ endforeach
 
 foreach arguments : [['2'], ['4'], ['7'], ['conflict'], ['back', '2'], ['back', '4'], ['back', '5']]
   test('cluster twins ' + ' '.join(arguments), python, args: [files('test_twins.py')] + arguments, env: cluster_environment,
-    suite: 'cluster', depends: credimus, is_parallel: arguments != ['7'])
+    suite: 'cluster', depends: credimus, is_parallel: arguments != ['7'], priority: arguments == ['7'] ? 2 : 0)
 endforeach
 
 foreach part : ['names', 'damage', 'recipes']
   test('cluster member_files ' + part, python, args: [files('test_member_files.py'), part], env: cluster_environment,
-    suite: ['cluster'] + (part == 'names' ? ['main'] : []), depends: credimus, is_parallel: part != 'damage')
+    suite: ['cluster'] + (part == 'names' ? ['main'] : []), depends: credimus, is_parallel: part != 'damage',
+    priority: part == 'damage' ? 2 : 0)
 endforeach
 
 bad_disk = shared_module('bad_disk', 'bad_disk.c', override_options: ['b_sanitize=none'])

@@ -173,7 +173,7 @@ if get_option('b_sanitize') == 'none' and not quick
     include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson], link_args: wrapped,
     override_options: ['optimization=1'])
   test('planted-bugs', find_program(meson.project_source_root() / 'scripts' / 'planted-bugs'), args: [simulate_planted, '--short'],
-    suite: ['scenario', 'planted-bugs', 'slow'])
+    suite: ['scenario', 'planted-bugs', 'slow'], priority: 1)
 endif
 
 test('a ban that was taken back does not return with an old batch', pinned, args: [sweep, '--members', '1', '--vacant', '3', '--faults', '20', '--seconds', '30',
@@ -193,4 +193,4 @@ test('all lose their ledgers in turn as an epoch ends, and ask for a successor',
 
 # A short form of `make sim`.
 test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--seeds', '2'],
-  suite: ['scenario', 'slow'])
+  suite: ['scenario', 'slow'], priority: 1)
