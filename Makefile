@@ -104,9 +104,10 @@ check-rest: ## only those tests of check-all that check leaves out
 	$(BUILD_TESTS)
 	@scripts/run-tests $(BUILD) $(TIER) rest
 
-optimised: ## the tests of check, on the fully optimised build that users install
+optimised: ## the tests of check, on the fully optimised build that users install, and the suite release
 	$(BUILD_TESTS)
 	@scripts/run-tests $(BUILD) $(TIER) quick
+	@scripts/run-tests $(BUILD) --suite release
 
 release-check: ## run every long check once, later only those that a fix concerns, and print a table (hours; needs root; ONLY="asan fuzz")
 	@scripts/release-check $(BUILD)-release-check $(ONLY)

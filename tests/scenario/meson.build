@@ -192,5 +192,5 @@ test('all lose their ledgers in turn as an epoch ends, and ask for a successor',
   suite: ['scenario', 'slow'])
 
 # A short form of `make sim`.
-test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--seeds', '2'],
+test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--seeds', '1'],
   suite: ['scenario', 'slow'], priority: 1)

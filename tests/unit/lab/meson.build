@@ -4,5 +4,5 @@ foreach name : ['attacks', 'check', 'crowd', 'estimators', 'evidence', 'lists', 
 endforeach
 lab_sieges = executable('test_lab_sieges', 'test_sieges.c', dependencies: [lab_dep, cmocka])
 foreach members : ['4', '7', '10', '16']
-  test('sieges of ' + members, lab_sieges, args: members, suite: ['lab', 'slow'])
+  test('sieges of ' + members, lab_sieges, args: members, suite: ['lab', 'slow'] + (members in ['10', '16'] ? ['release'] : []))
 endforeach
