@@ -5,6 +5,14 @@ cluster_environment = environment({'CREDIMUS': credimus.full_path()})
 main_job = ['backup', 'first_steps', 'follow', 'kill', 'report', 'setup', 'net firewall']
 # The longest start first, so that none runs alone at the end. Before them come those that would have to empty the queue.
 longest = ['days', 'feed_order', 'lab', 'lifts', 'promise', 'public_lists', 'recovery', 'retention', 'rot', 'rounds', 'setup']
+# These wait much for the disk without testing it, so their files are in memory if that has 4 GB free and may hold programs.
+in_memory = ['blocking', 'days', 'deltas', 'feed_order', 'follow_chance', 'follow_obeys', 'follow_own', 'index', 'lifts', 'mistakes',
+  'promise', 'public_lists', 'recovery', 'resolvers', 'retention', 'rounds', 'rule_lists', 'status']
+memory_environment = environment({'CREDIMUS': credimus.full_path()})
+if run_command(python, '-c', 'import os; s = os.statvfs("/dev/shm"); ' +
+    'assert os.access("/dev/shm", os.W_OK) and s.f_bavail * s.f_frsize > 4e9 and not s.f_flag & os.ST_NOEXEC', check: false).returncode() == 0
+  memory_environment.set('TMPDIR', '/dev/shm')
+endif
 false_clock = shared_module('false_clock', 'false_clock.c', override_options: ['b_sanitize=none'])
 foreach name, arguments : {
   'abci': [],
@@ -113,7 +121,8 @@ foreach name, arguments : {
   'why': [],
   'list_words': [],
 }
-  test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments, env: cluster_environment,
+  test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments,
+    env: name in in_memory ? memory_environment : cluster_environment,
     suite: ['cluster'] + (name in main_job ? ['main'] : []), depends: credimus, priority: name in longest ? 1 : 0)
 endforeach
 
