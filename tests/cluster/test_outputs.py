@@ -43,6 +43,7 @@ class Case(NamedTuple):
             "answer": NAMES[self.truth],
             "wrong": int(label != self.truth),
             "flags": f"{own.randrange(2)},{own.randrange(2)}",
+            "code": own.choices((0, 1, 2), (5, 4, 1))[0],
             "noise": own.random(),
         }
 
@@ -96,6 +97,7 @@ class Outputs(unittest.TestCase):
             ("smoker,male,probability,label", "{flags},{p},{truth}", "--column truth=label", 0),
             ("smoker,male,legit,fraud,target", "{flags},{q},{p},{truth}", "", 0),
             ("credit_score,p_legit,p_fraud,truth", "{logit},{q},{p},{answer}", "", 0),
+            ("children,y_pred,y_prob,y_true", "{code},{label},{p},{truth}", "", 0),
             ("status,probability,truth", "{name},{sure},{answer}", "", 0),
             ("fraud,truth,source,quality", "{p},{answer},{wrong},bad", WORDED, 0),
             ("legit,fraud,truth,error", "{q},{p},{answer},{wrong}", "", 1),

@@ -216,6 +216,13 @@ static void classes_gather_named(struct classes *classes, const struct survey *s
         classes->has_shares |= column->kind == HEADING_SCORE && survey_has_shares(column);
 }
 
+/* Beside a model's prediction and its score, other numbers are its features, and their codes are no classes. */
+static bool classes_is_feature(const struct survey *survey, const struct survey_column *column) {
+    for (uint32_t i = 0; i < survey->count && column->kind == HEADING_OTHER && column->scores == column->filled; i++)
+        if (survey->columns[i].kind == HEADING_PREDICTION && survey->columns[i].partner != NULL) return true;
+    return false;
+}
+
 /* A judge may use a class that the others don't. But beside a usual pair, such as pass and fail, a third word is a mistake. */
 void classes_add_labels(struct classes *classes, const struct survey *survey, bool is_sure) {
     json_t *words = json_array();
@@ -223,7 +230,8 @@ void classes_add_labels(struct classes *classes, const struct survey *survey, bo
     json_t *first = json_copy(words), *pair = vote_hypotheses_of(words);
     for (uint32_t i = 0; i < survey->count && !survey_has_role(survey, COLUMN_VOTE) && !vote_can_fail(pair); i++)
         if (survey->columns[i].kind != HEADING_FLAG && survey->columns[i].words.count <= HYPOTHESES_MAX &&
-            survey_shares_words(&survey->columns[i], first) && classes_may_be_in(&survey->columns[i]))
+            survey_shares_words(&survey->columns[i], first) && classes_may_be_in(&survey->columns[i]) &&
+            !classes_is_feature(survey, &survey->columns[i]))
             classes_gather(&survey->columns[i], words);
     json_decref(first);
     json_decref(pair);
