@@ -56,6 +56,35 @@ int credimus_combine(const struct credimus_ballots *ballots, uint32_t members, s
 /* The least odds with which a ballot counts; 0 if there can't be so many members. They take that many known answers, less one. */
 uint64_t credimus_odds_needed(uint32_t members, uint32_t one_in);
 
+/* What speaks against a calibration, with what each code has `found` and what it holds that `against`. */
+enum {
+    CREDIMUS_DOUBT_NONE,
+    CREDIMUS_DOUBT_FEW_KNOWN,       /* known answers; those that the jury needs. It comes alone */
+    CREDIMUS_DOUBT_UNKNOWN_CLASS,   /* by class: the same for a class that has none */
+    CREDIMUS_DOUBT_SHORT_CLASS,     /* by class: likewise too few. With two such classes, no ballot counts */
+    CREDIMUS_DOUBT_RARE_CLASS,      /* its known answers; all */
+    CREDIMUS_DOUBT_NEGLECTED_CLASS, /* how often the model answers it; how often it is true */
+    CREDIMUS_DOUBT_NO_MISTAKE,      /* right answers; all */
+    CREDIMUS_DOUBT_CHANCE,          /* the same: it does no better than guessing */
+    CREDIMUS_DOUBT_SURER,           /* the share of new guesses above some gap; that of known ones */
+    CREDIMUS_DOUBT_LESS_SURE,       /* the same below some gap */
+    CREDIMUS_DOUBT_OTHER_ANSWERS    /* an answer's share of new guesses; that of known ones */
+};
+#define CREDIMUS_DOUBTS_MAX 16
+
+struct credimus_doubt {
+    uint32_t code;
+    int32_t answer; /* the class that it is about; negative: all */
+    double found, against;
+};
+
+/* Writes the doubts about the known answers, and returns how many. With 0 `members`, only those that hold in any jury. */
+uint32_t credimus_doubt_known(const struct credimus_calibration *calibration, uint32_t members, uint32_t one_in,
+                              struct credimus_doubt doubts[CREDIMUS_DOUBTS_MAX]);
+/* Writes the clearest sign that new cases have drifted from the known ones, or CREDIMUS_DOUBT_NONE. */
+int credimus_doubt_new(const struct credimus_calibration *calibration, const struct credimus_guesses *guesses,
+                       struct credimus_doubt *doubt, const char **fault);
+
 /* The rule of credimus_decide. */
 
 struct credimus_decisions {

@@ -94,6 +94,20 @@ int credimus_spot_decide(struct credimus_draw *draw, const int8_t *truths, const
                          uint8_t *fates, const struct credimus_ballots *verdicts, struct credimus_spot_report *report,
                          const char **fault);
 
+/* The same weights, from up to CREDIMUS_SAMPLE_MAX known answers. The pool is then one model, to be calibrated on other known cases. It
+ * lives in your memory, aligned as by malloc, and must not be moved or stored. */
+struct credimus_pool;
+size_t credimus_pool_size(uint32_t members, size_t known_cases);
+
+/* Takes each member's guesses, and writes its weight. */
+int credimus_pool_learn(const struct credimus_guesses *known, uint32_t members, const int8_t *truths,
+                        uint32_t classes, int is_by_class, struct credimus_pool *pool, size_t size, double *weights,
+                        const char **fault);
+/* Writes the pool's guess on each case, which abstains unless a third of the members back it. `probabilities` gets a row for each case,
+ * unless it is NULL. */
+int credimus_pool_guess(const struct credimus_pool *pool, const struct credimus_guesses *members, int8_t *answers,
+                        double *gaps, double *probabilities, const char **fault);
+
 #ifdef __cplusplus
 }
 #endif

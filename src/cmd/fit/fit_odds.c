@@ -15,6 +15,7 @@ struct fit_odds {
     struct predictions predictions;
     struct known_terms terms;
     json_t *warnings;
+    size_t shared;  /* known cases that a majority has */
     bool is_broken; /* some claim */
 };
 
@@ -67,7 +68,7 @@ static bool fit_odds_try(struct fit_odds *job, uint32_t one_in, json_t *rows) {
     if (job->wish->is_ballots)
         fit_odds_add_claim(job, odds_check_jury(lineup, one_in, &trial, job->terms.is_by_class), row);
     MUST(json_array_append_new(rows, row));
-    if (trial.of[ODDS_ALL].decided == 0 && one_in == job->terms.one_in)
+    if (trial.of[ODDS_ALL].decided == 0 && one_in == job->terms.one_in && job->shared > 0)
         known_warn_of_no_verdict(&job->terms, lineup, true, job->warnings);
     return trial.of[ODDS_ALL].decided > 0;
 }
@@ -77,6 +78,7 @@ static json_t *fit_odds_report(struct fit_odds *job) {
     const uint32_t own = job->terms.one_in;
     uint32_t last = 0;
     bool goes_on = !job->wish->is_ballots || own == 0;
+    job->shared = known_warn_of_unshared(&job->predictions.lineup, true, job->warnings);
     for (uint32_t j = 0; j < job->terms.members; j++) MUST(json_array_append_new(judges, fit_odds_judge(job, j)));
     for (uint32_t rung = FIT_RUNG_FIRST; rung < ODDS_RUNGS && goes_on; rung++) {
         if (last < own && own < odds_ladder(rung)) (void)fit_odds_try(job, own, rows);
@@ -84,23 +86,22 @@ static json_t *fit_odds_report(struct fit_odds *job) {
         goes_on = fit_odds_try(job, last, rows) || rung < FIT_RUNG_LAST;
     }
     if (last < own) (void)fit_odds_try(job, own, rows);
-    const size_t shared = known_warn_of_unshared(&job->predictions.lineup, true, job->warnings);
     return json_pack("{s:s, s:o?, s:b, s:i, s:I, s:o, s:o, s:O}", "input",
                      job->wish->is_ballots ? "ballots" : "predictions", "one_in", own > 0 ? json_integer(own) : NULL,
                      "by_class", job->terms.is_by_class, "liars", (int)quorum_minority(job->terms.members), "shared",
-                     (json_int_t)shared, "judges", judges, "odds", rows, "warnings", job->warnings);
+                     (json_int_t)job->shared, "judges", judges, "odds", rows, "warnings", job->warnings);
 }
 
 /* Too few known answers are no reason to refuse here: the report says what they are enough for. */
 static int fit_odds_conclude(struct engine_run *run, struct fit_odds *job) {
     struct predictions *predictions = &job->predictions;
     struct lineup *lineup = &predictions->lineup;
-    job->terms = (struct known_terms){predictions->hypotheses, lineup->judges_count, job->wish->one_in,
-                                      job->wish->is_by_class};
+    job->terms =
+        (struct known_terms){predictions->hypotheses, lineup->judges_count, job->wish->one_in, job->wish->is_by_class,
+                             .has_base_rates = guide_has_base_rates(&run->importer.guide)};
     for (uint32_t j = 0; j < lineup->judges_count && !job->wish->is_ballots; j++)
         (void)known_cast(&job->terms, lineup, &lineup->judges[j], json_string_value(predictions->names[j]),
                          job->warnings);
-    if (!job->wish->is_ballots) known_warn_of_base_rates(&run->importer, &job->terms, lineup, job->warnings);
     json_t *report = fit_odds_report(job);
     if (run->invocation->json) {
         command_print_json(report, 0);

@@ -32,7 +32,7 @@ struct combined_cases {
     struct predictions predictions;
     struct known_terms terms;
     json_t *warnings;
-    struct shift_finding shifts[MEMBERS_MAX];
+    struct credimus_doubt shifts[MEMBERS_MAX];
     _Atomic bool has_new; /* cases; otherwise the table has the known ones */
     struct combined_block *blocks;
     struct combined_counts counts;
@@ -44,7 +44,7 @@ static void combine_cases_find_shift(void *context, size_t j) {
     const struct lineup_judge *judge = &lineup->judges[j];
     struct shift shift;
     bool has_new = false;
-    shift_begin(lineup, judge, &shift);
+    lineup_begin_shift(lineup, judge, &shift);
     for (size_t at = 0; at < lineup->count; at++) {
         if (lineup->truths[at] >= 0 || judge->answers[at] == LINEUP_MISSING) continue;
         shift_add(&shift, lineup_guess(judge, at));
@@ -57,6 +57,7 @@ static void combine_cases_find_shift(void *context, size_t j) {
 static enum status combine_cases_cast(struct importer *importer, struct combined_cases *cases) {
     struct lineup *lineup = &cases->predictions.lineup;
     cases->terms.hypotheses = cases->predictions.hypotheses;
+    cases->terms.has_base_rates = guide_has_base_rates(&importer->guide);
     cases->terms.members = lineup->judges_count;
     cores_run(lineup->judges_count, combine_cases_find_shift, cases);
     for (uint32_t j = 0; j < lineup->judges_count; j++) {
@@ -140,8 +141,8 @@ static void combine_cases_promise(const struct importer *importer, const struct 
 static void combine_cases_sum_up(const struct importer *importer, const struct combined_cases *cases) {
     const struct known_terms *terms = &cases->terms;
     const struct combined_counts *counts = &cases->counts;
-    known_warn_of_base_rates(importer, terms, &cases->predictions.lineup, cases->warnings);
-    if (counts->decided == 0)
+    if (counts->decided == 0 &&
+        known_warn_of_unshared(&cases->predictions.lineup, !cases->has_new, cases->warnings) > 0)
         known_warn_of_no_verdict(terms, &cases->predictions.lineup, !cases->has_new, cases->warnings);
     known_print_warnings(importer, cases->warnings, 0);
     if (cases->predictions.crowded != NULL)

@@ -60,6 +60,18 @@ void lineup_calibrate(const struct lineup *lineup, const struct lineup_judge *ju
     conformal_finish(ret_calibration, is_by_class);
 }
 
+void lineup_begin_shift(const struct lineup *lineup, const struct lineup_judge *judge, struct shift *ret_shift) {
+    struct conformal_guess *known = NULL;
+    size_t count = 0;
+    for (size_t at = 0; at < lineup->count; at++) {
+        if (!lineup_is_known(lineup, judge, at)) continue;
+        known = array_extended(known, count, sizeof *known);
+        known[count++] = lineup_guess(judge, at);
+    }
+    shift_begin(known, count, ret_shift);
+    free(known);
+}
+
 /* Leaving one out. */
 
 struct lineup_rank {
@@ -110,7 +122,7 @@ struct lineup_casting {
     const struct lineup *lineup;
     const struct conformal_calibration *calibration;
     struct lineup_judge *judge;
-    uint32_t surer[LINEUP_BINS + 1]; /* the mistakes in each bin and above it */
+    uint32_t surer[CONFORMAL_BINS + 1]; /* the mistakes in each bin and above it */
 };
 
 /* Only the mistakes in a gap's own bin are searched, and mostly there are none. */
@@ -121,7 +133,7 @@ static void lineup_cast_block(void *context, size_t block) {
     for (size_t at = block * LINEUP_BLOCK, end = num_min_size(at + LINEUP_BLOCK, job->lineup->count); at < end;
          at++) {
         const struct conformal_guess guess = lineup_guess(&judge, at);
-        const uint32_t *surer = &job->surer[lineup_bin(guess.gap)];
+        const uint32_t *surer = &job->surer[conformal_bin(guess.gap)];
         judge.odds[at] = guess.answer >= 0 ? conformal_search(steps + surer[1], surer[0] - surer[1], guess) : 0;
     }
 }
@@ -129,8 +141,8 @@ static void lineup_cast_block(void *context, size_t block) {
 void lineup_cast(const struct lineup *lineup, const struct conformal_calibration *calibration, bool is_by_class,
                  struct lineup_judge *judge) {
     struct lineup_casting job = {lineup, calibration, judge, {0}};
-    for (uint32_t i = 0; i < calibration->mistakes; i++) job.surer[lineup_bin(calibration->steps[i].gap)]++;
-    for (size_t bin = LINEUP_BINS; bin-- > 0;) job.surer[bin] += job.surer[bin + 1];
+    for (uint32_t i = 0; i < calibration->mistakes; i++) job.surer[conformal_bin(calibration->steps[i].gap)]++;
+    for (size_t bin = CONFORMAL_BINS; bin-- > 0;) job.surer[bin] += job.surer[bin + 1];
     cores_run(lineup_blocks(lineup), lineup_cast_block, &job);
     lineup_cast_known(lineup, calibration, is_by_class, judge);
 }

@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 #include "conformal/conformal.h"
+#include "conformal/shift.h"
 
 /* In place of a class. */
 enum { LINEUP_ABSTAINS = -1, LINEUP_MISSING = -2 };
@@ -32,13 +33,6 @@ struct lineup {
 enum { LINEUP_BLOCK = 16384 };
 static inline size_t lineup_blocks(const struct lineup *lineup) { return lineup->count / LINEUP_BLOCK + 1; }
 
-/* A table by bins saves most of a search among gaps. A larger gap is never in a lower bin. */
-enum { LINEUP_BINS = 8192, LINEUP_BINS_PER_NAT = 512 };
-static inline uint32_t lineup_bin(double gap) {
-    const double bin = gap * LINEUP_BINS_PER_NAT;
-    return (uint32_t)(bin < LINEUP_BINS - 1 ? bin : LINEUP_BINS - 1);
-}
-
 /* All about a new one is LINEUP_MISSING. */
 void lineup_add_case(struct lineup *lineup);
 void lineup_add_judge(struct lineup *lineup);
@@ -60,6 +54,8 @@ static inline bool lineup_is_known(const struct lineup *lineup, const struct lin
 /* Measures a judge on its known cases. The caller frees `steps`. */
 void lineup_calibrate(const struct lineup *lineup, const struct lineup_judge *judge, bool is_by_class,
                       struct conformal_calibration *ret_calibration);
+/* Takes its guesses on the same cases. */
+void lineup_begin_shift(const struct lineup *lineup, const struct lineup_judge *judge, struct shift *ret_shift);
 /* Sets its odds: of a new case by all known ones, and of a known case by all the others. */
 void lineup_cast(const struct lineup *lineup, const struct conformal_calibration *calibration, bool is_by_class,
                  struct lineup_judge *judge);

@@ -13,6 +13,7 @@ void conformal_add(struct conformal_calibration *calibration, struct conformal_g
     calibration->known++;
     calibration->known_of[truth]++;
     if (conformal_guess_abstains(guess)) return;
+    calibration->said_of[guess.answer]++;
     if ((uint32_t)guess.answer == truth)
         calibration->right++;
     else

@@ -28,6 +28,7 @@ struct conformal_calibration {
     uint32_t classes;
     uint32_t known, right, mistakes;   /* an abstention is neither right nor a mistake */
     uint32_t known_of[HYPOTHESES_MAX]; /* by true class */
+    uint32_t said_of[HYPOTHESES_MAX];  /* by answer */
 };
 
 /* Begin, add each known case, and finish. `steps` is borrowed, and has room for one more than the known cases. */

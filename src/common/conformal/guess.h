@@ -33,4 +33,11 @@ static inline bool conformal_guess_abstains(struct conformal_guess guess) {
     return guess.answer < 0 || !(guess.gap > 0);
 }
 
+/* A table by bins saves most of a search among gaps. A larger gap is never in a lower bin. */
+enum { CONFORMAL_BINS = 8192, CONFORMAL_BINS_PER_NAT = 512 };
+static inline uint32_t conformal_bin(double gap) {
+    const double bin = gap * CONFORMAL_BINS_PER_NAT;
+    return (uint32_t)(bin < CONFORMAL_BINS - 1 ? bin : CONFORMAL_BINS - 1);
+}
+
 #endif

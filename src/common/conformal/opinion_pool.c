@@ -22,6 +22,9 @@ _Static_assert((MEMBERS_MAX * 7 / 4 + 3) * OPINION_NATS_MAX * OPINION_ONE / OPIN
                    INT64_C(1) << (53 - OPINION_TIE_BITS),
                "gaps are exact");
 
+_Static_assert(OPINION_ONE / OPINION_LEAD_UNIT << OPINION_TIE_BITS == OPINION_GAP_PER_NAT,
+               "a gap is a lead and a tie");
+
 struct opinion_say {
     uint16_t strength;
     uint8_t member, answer;
@@ -128,6 +131,19 @@ struct conformal_guess opinion_guess(const struct opinion_pool *pool, const stru
     if (backers < witnesses || lead == 0) return (struct conformal_guess){0, CREDIMUS_NO_ANSWER};
     return (struct conformal_guess){(double)((uint64_t)lead << OPINION_TIE_BITS | tie >> (32 - OPINION_TIE_BITS)),
                                     (int32_t)best};
+}
+
+/* No verdict depends on these, so they may be finer than the posterior in integers. */
+void opinion_probabilities(const struct opinion_pool *pool, const struct credimus_guesses *members, size_t row,
+                           double *ret_probabilities) {
+    struct opinion_say says[MEMBERS_MAX + 1];
+    int64_t beliefs[HYPOTHESES_MAX];
+    double sum = 0;
+    opinion_hear(pool, members, row, says);
+    const uint32_t best = opinion_add_up(pool, pool->weights, says, beliefs);
+    for (uint32_t c = 0; c < pool->classes; c++)
+        sum += ret_probabilities[c] = exp((double)(beliefs[c] - beliefs[best]) / OPINION_ONE);
+    for (uint32_t c = 0; c < pool->classes; c++) ret_probabilities[c] /= sum;
 }
 
 /* Learning. */

@@ -12,6 +12,8 @@
 
 /* The unit of weights and log-odds. */
 #define OPINION_ONE (INT64_C(1) << 32)
+/* That of the pool's own gaps. */
+#define OPINION_GAP_PER_NAT (INT64_C(1) << 38)
 
 /* One of a member's known gaps, and what a vote counts that is just less sure, or as sure. */
 struct opinion_rung {
@@ -54,5 +56,7 @@ void opinion_balance(struct opinion_pool *pool, const struct opinion_known *know
  * leads, and so many `witnesses` have voted for it. */
 struct conformal_guess opinion_guess(const struct opinion_pool *pool, const struct credimus_guesses *members,
                                      size_t row, uint32_t witnesses, uint32_t tie);
+void opinion_probabilities(const struct opinion_pool *pool, const struct credimus_guesses *members, size_t row,
+                           double *ret_probabilities);
 
 #endif

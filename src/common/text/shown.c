@@ -28,8 +28,9 @@ void shown_clean(char *text) {
 }
 
 char *shown_word(const char *text) {
-    bool is_plain =
-        scan_only(slice_of_text(text), "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ" SCAN_DIGITS "_-.,:/@+");
+    bool is_plain = scan_only(slice_of_text(text),
+                              "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ" SCAN_DIGITS "_-.,:/@+=") &&
+                    text[0] != '=';
     struct text word = {0};
     if (!is_plain) text_put_text(&word, "'");
     for (; *text != '\0'; text++) *text == '\'' ? text_put_text(&word, "'\\''") : text_put(&word, text, 1);

@@ -2,11 +2,14 @@
  * add no rule of their own. */
 #include "credimus/arrays.h"
 
-#include "conformal/conformal.h"
+#include "conformal/doubts.h"
+#include "conformal/shift.h"
 #include "library/arguments.h"
 
 struct credimus_calibration {
     struct conformal_calibration record;
+    struct shift shift;
+    bool is_by_class;
     struct conformal_step steps[];
 };
 
@@ -33,6 +36,18 @@ static struct conformal_guess arrays_guess_at(const struct credimus_guesses *gue
     return conformal_guess_confident(guesses->answers[i], guesses->gaps[i]);
 }
 
+/* It borrows the room of the steps. */
+static void arrays_begin_shift(const struct credimus_guesses *known, struct credimus_calibration *calibration) {
+    _Static_assert(sizeof(struct conformal_guess) <= sizeof(struct conformal_step), "they have room");
+    struct conformal_guess *guesses = (void *)calibration->steps;
+    size_t count = 0;
+    for (size_t i = 0; i < known->cases; i++) {
+        guesses[count] = arrays_guess_at(known, i);
+        count += guesses[count].answer >= 0;
+    }
+    shift_begin(guesses, count, &calibration->shift);
+}
+
 size_t credimus_calibration_size(size_t known_cases) {
     if (known_cases > CONFORMAL_KNOWN_MAX) return SIZE_MAX;
     return sizeof(struct credimus_calibration) + (known_cases + 1) * sizeof(struct conformal_step);
@@ -48,6 +63,8 @@ int credimus_calibrate(const struct credimus_guesses *known, const int8_t *truth
         return arrays_refuse("answers: one is not among the classes", fault);
     if (!library_answers_are_within(truths, known->cases, 0, classes))
         return arrays_refuse("truths: one is not among the classes", fault);
+    arrays_begin_shift(known, calibration);
+    calibration->is_by_class = is_by_class != 0;
     conformal_begin(calibration->steps, classes, &calibration->record);
     for (size_t i = 0; i < known->cases; i++) {
         const struct conformal_guess guess = arrays_guess_at(known, i);
@@ -90,4 +107,24 @@ int credimus_combine(const struct credimus_ballots *ballots, uint32_t members, s
 
 uint64_t credimus_odds_needed(uint32_t members, uint32_t one_in) {
     return members >= 1 && members <= MEMBERS_MAX ? conformal_odds_needed(members, one_in) : 0;
+}
+
+uint32_t credimus_doubt_known(const struct credimus_calibration *calibration, uint32_t members, uint32_t one_in,
+                              struct credimus_doubt doubts[CREDIMUS_DOUBTS_MAX]) {
+    const uint64_t odds = credimus_odds_needed(members, one_in);
+    return doubts_of_known(&calibration->record, calibration->is_by_class, odds > 0 ? odds - 1 : 0, doubts);
+}
+
+int credimus_doubt_new(const struct credimus_calibration *calibration, const struct credimus_guesses *guesses,
+                       struct credimus_doubt *doubt, const char **fault) {
+    struct shift shift = calibration->shift;
+    if (!library_answers_are_within(guesses->answers, guesses->cases, CREDIMUS_UNREADABLE,
+                                    calibration->record.classes))
+        return arrays_refuse("answers: one is not among the classes", fault);
+    for (size_t i = 0; i < guesses->cases; i++) {
+        const struct conformal_guess guess = arrays_guess_at(guesses, i);
+        if (guess.answer >= 0) shift_add(&shift, guess);
+    }
+    *doubt = shift_find(&shift, calibration->record.classes, calibration->is_by_class);
+    return 0;
 }

@@ -43,31 +43,36 @@ static size_t draw_lay_out(struct credimus_draw *memory, const struct credimus_v
     return used;
 }
 
-static const char *draw_check_sizes(const struct credimus_votes *votes, uint32_t size) {
+const char *draw_check_guesses(const struct credimus_votes *votes) {
     if (votes->members_count < 1 || votes->members_count > MEMBERS_MAX) return "members: expected 1 to 256";
     if (votes->classes_count < HYPOTHESES_MIN || votes->classes_count > HYPOTHESES_MAX)
         return "classes: expected 2 to 64";
-    if (votes->rows > INT32_MAX) return "rows: there are too many";
-    return size < 2 || size > CREDIMUS_SAMPLE_MAX ? "size: a sample has 2 to 100000 cases" : NULL;
-}
-
-size_t credimus_draw_size(const struct credimus_votes *votes, uint32_t sample_size) {
-    struct draw_state unused;
-    return draw_check_sizes(votes, sample_size) == NULL ? draw_lay_out(NULL, votes, sample_size, &unused) : SIZE_MAX;
-}
-
-static const char *draw_check_votes(const struct credimus_votes *votes) {
-    for (uint32_t c = 0; c < votes->classes_count; c++)
-        for (uint32_t other = 0; other < c; other++)
-            if (strcmp(votes->classes[c], votes->classes[other]) == 0) return "classes: two of them are the same";
-    for (size_t row = 0; row < votes->rows; row++)
-        if (lottery_subject(votes, row).bytes - 1 >= SUBJECT_BYTES_MAX) return "subjects: each has 1 to 400 bytes";
     for (const struct credimus_guesses *member = votes->members; member < votes->members + votes->members_count;
          member++) {
         if (member->cases != votes->rows) return "members: each needs a guess for every row";
         if (!library_answers_are_within(member->answers, votes->rows, CREDIMUS_UNREADABLE, votes->classes_count))
             return "answers: one is not among the classes";
     }
+    return NULL;
+}
+
+static const char *draw_check_sizes(const struct credimus_votes *votes, uint32_t size) {
+    if (votes->rows > INT32_MAX) return "rows: there are too many";
+    return size < 2 || size > CREDIMUS_SAMPLE_MAX ? "size: a sample has 2 to 100000 cases" : NULL;
+}
+
+size_t credimus_draw_size(const struct credimus_votes *votes, uint32_t sample_size) {
+    struct draw_state unused;
+    const bool is_possible = votes->members_count <= MEMBERS_MAX && draw_check_sizes(votes, sample_size) == NULL;
+    return is_possible ? draw_lay_out(NULL, votes, sample_size, &unused) : SIZE_MAX;
+}
+
+static const char *draw_check_names(const struct credimus_votes *votes) {
+    for (uint32_t c = 0; c < votes->classes_count; c++)
+        for (uint32_t other = 0; other < c; other++)
+            if (strcmp(votes->classes[c], votes->classes[other]) == 0) return "classes: two of them are the same";
+    for (size_t row = 0; row < votes->rows; row++)
+        if (lottery_subject(votes, row).bytes - 1 >= SUBJECT_BYTES_MAX) return "subjects: each has 1 to 400 bytes";
     return NULL;
 }
 
@@ -114,7 +119,8 @@ int credimus_spot_draw(const struct credimus_votes *votes, const struct credimus
     const struct credimus_stamp given = *stamp;
     char text[CREDIMUS_STAMP_SIZE];
     const char *flaw = draw_check_sizes(votes, given.size);
-    if (flaw == NULL) flaw = draw_check_votes(votes);
+    if (flaw == NULL) flaw = draw_check_guesses(votes);
+    if (flaw == NULL) flaw = draw_check_names(votes);
     if (flaw != NULL) return (int)library_refuse(STATUS_BAD_VALUE, flaw, fault);
     if (size < credimus_draw_size(votes, given.size))
         return (int)library_refuse(STATUS_NO_SPACE, "size: it is less than credimus_draw_size", fault);

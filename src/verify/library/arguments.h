@@ -18,6 +18,10 @@ static inline bool library_answers_are_within(const int8_t *answers, size_t case
     return strays == 0;
 }
 
+/* All of the votes but their names. NULL, or the fault. */
+struct credimus_votes;
+const char *draw_check_guesses(const struct credimus_votes *votes);
+
 /* All of a table but its totals. */
 enum status decide_check_terms(const struct credimus_table *table, const char **ret_fault) MUST_USE;
 

@@ -16,8 +16,8 @@
 #include "wire/item.h"
 #include "wire/terms.h"
 
-/* A pipe may never end, so it is checked for a shift after so many cases at a time. */
-enum { OWN_MODEL_STRETCH = 1000 };
+/* A pipe may never end, so it is checked for a shift after so many cases at a time, and its report has only the first warnings. */
+enum { OWN_MODEL_STRETCH = 1000, OWN_MODEL_WARNINGS_MAX = 100 };
 
 struct own_model {
     struct importer *importer;
@@ -69,7 +69,8 @@ static enum status own_model_take_terms(struct own_model *model, const json_t *t
         return importer_fail(model->importer, STATUS_BAD_FORMAT, "the member describes a jury that can't exist");
     model->topic = reply_text(topic, "topic", "");
     model->terms = (struct known_terms){hypotheses, (uint32_t)members, (uint32_t)one_in,
-                                        json_is_true(own_model_term(topic, "by_class"))};
+                                        json_is_true(own_model_term(topic, "by_class")),
+                                        .has_base_rates = guide_has_base_rates(&model->importer->guide)};
     model->needed = conformal_odds_needed(model->terms.members, model->terms.one_in);
     model->known.classes = (uint32_t)classes;
     lineup_add_judge(&model->known);
@@ -134,12 +135,10 @@ static enum status own_model_measure(struct own_model *model, const json_t *topi
             "%s has no known answers: each row needs the model's scores, and the right class in a column \"truth\" (or --column truth=NAME)",
             input.name);
     lineup_calibrate(&model->known, model->known.judges, model->terms.is_by_class, &model->calibration);
-    if (known_warn_of_count(&model->terms, &model->calibration, input.name, model->warnings))
+    if (!known_warn_of_record(&model->terms, &model->known, &model->calibration, input.name, model->warnings))
         return known_refuse(importer, model->warnings);
-    known_warn_of_record(&model->terms, &model->calibration, "this model", model->warnings);
-    known_warn_of_base_rates(importer, &model->terms, &model->known, model->warnings);
     known_print_warnings(importer, model->warnings, 0);
-    shift_begin(&model->known, model->known.judges, &model->shift);
+    lineup_begin_shift(&model->known, model->known.judges, &model->shift);
     return STATUS_OK;
 }
 
@@ -184,10 +183,11 @@ static unsigned own_model_percent(uint64_t part, uint64_t whole) {
 
 static void own_model_check_shift(struct own_model *model) {
     const size_t before = json_array_size(model->warnings);
-    const struct shift_finding finding = shift_find(&model->shift, model->known.classes, model->terms.is_by_class);
+    const struct credimus_doubt finding = shift_find(&model->shift, model->known.classes, model->terms.is_by_class);
     if (!model->is_shifted) known_warn_of_shift(&model->terms, finding, "this model", model->warnings);
-    model->is_shifted = finding.kind != SHIFT_NONE;
+    model->is_shifted = finding.code != CREDIMUS_DOUBT_NONE;
     known_print_warnings(model->importer, model->warnings, before);
+    if (before >= OWN_MODEL_WARNINGS_MAX) (void)json_array_remove(model->warnings, before);
     model->shift.fresh = (struct shift_sample){.all = {0}};
 }
 
