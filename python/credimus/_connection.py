@@ -1,11 +1,14 @@
 """HTTP to one member. The token goes to that member only: no proxy is used and no redirect is followed."""
 
+import copy
 import hashlib
 import io
 import json
+import math
 import os
 import re
 import ssl
+import time
 from collections.abc import Mapping
 from contextlib import suppress
 from http import HTTPStatus
@@ -27,6 +30,7 @@ ANSWER_BYTES_MAX = 64 << 20
 LIST_BYTES_MAX = max(256 << 20, os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGESIZE") // 2)
 # A member recognises a write that it has taken before, so every request can be repeated.
 RETRIES = urllib3.Retry(total=3, read=1, other=0, allowed_methods=None, backoff_factor=0.2, raise_on_status=False)
+LAST_CHANCE_SECONDS = 0.5  # for a request whose caller has no time left
 
 
 def given(fields: Fields) -> dict[str, object]:
@@ -87,7 +91,16 @@ class Connection:
         self.pool = urllib3.PoolManager(maxsize=8, ca_certs=ca_file and os.fspath(ca_file))
         self._served = served
         self._pinned = ""
+        self._end = math.inf
         self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
+
+    def until(self, end: float) -> "Connection":
+        """The same, but its requests give up at that monotonic time, and are not repeated."""
+        if self._served:
+            self._pin(self._served)
+        hurried = copy.copy(self)
+        hurried._end = end
+        return hurried
 
     def fetch(self, path: str, query: Fields, body: object = None, *, most: int = ANSWER_BYTES_MAX) -> bytes:
         """The whole answer to a GET, or to a POST if there is a body: bytes as text, anything else as JSON."""
@@ -114,8 +127,8 @@ class Connection:
                 f"{self.url}{path}?{urlencode(given(query))}".rstrip("?"),
                 body=body if body is None or isinstance(body, bytes) else msgspec.json.encode(body),
                 headers=self._headers | (headers or {}),
-                timeout=timeout or self.timeout,
-                retries=RETRIES,
+                timeout=min(timeout or self.timeout, max(self._end - time.monotonic(), LAST_CHANCE_SECONDS)),
+                retries=RETRIES if self._end == math.inf else False,
                 redirect=False,
                 preload_content=False,
                 decode_content=False,

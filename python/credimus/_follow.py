@@ -5,6 +5,7 @@ A delta is not believed. It is worked into the last certificate, and `verify_blo
 
 import hashlib
 import logging
+import math
 import re
 import threading
 import time
@@ -120,11 +121,12 @@ class Follower:
         topic: str,
         max_age: float,
         interval: float,
+        timeout: float = math.inf,
     ) -> None:
         self._connections, self._trust, self._topic = connections, trust, topic
         self._votes: dict[Connection, Trust] = {}
         self._has_history = self._has_warned = False
-        self._max_age, self._interval = max_age, interval
+        self._max_age, self._interval, self._timeout = max_age, interval, timeout
         self._parts: Parts | None = None
         self._blocklist: Blocklist | None = None
         self._answers: SimpleQueue[tuple[Connection, int, bytes | Error]] = SimpleQueue()
@@ -152,16 +154,18 @@ class Follower:
 
     def __next__(self) -> Update:
         reasons: dict[Connection, str] = {}
-        end = time.monotonic() + PATIENCE_SECONDS
+        end, deadline = time.monotonic() + PATIENCE_SECONDS, time.monotonic() + self._timeout
         while not self._closed.is_set():
             with suppress(Empty):
-                connection, since, answer = self._answers.get(timeout=1)
+                connection, since, answer = self._answers.get(timeout=min(1, max(0, deadline - time.monotonic())))
                 outcome = self._hear(connection, since, answer)
                 if isinstance(outcome, Update):
                     return outcome
                 reasons[connection] = f"{connection.url}: {outcome}"
             if (len(reasons) == len(self._connections) or time.monotonic() > end) and not self._is_fresh():
                 raise Unreachable("; ".join(["no source has a list that is fresh enough", *reasons.values()]))
+            if time.monotonic() >= deadline:
+                raise TimeoutError(f"no newer list for {self._timeout:g} s")
         raise StopIteration
 
     def _is_fresh(self) -> bool:
@@ -274,6 +278,7 @@ def follow(
     max_age: Duration = 3600,
     roster: bytes | FilePath | None = None,
     interval: Duration = 5,
+    timeout: Duration = math.inf,
 ) -> Follower:
     """Wait for changes of a list, and iterate over them, each verified. The height never falls.
 
@@ -284,8 +289,10 @@ def follow(
         max_age: While the list is older and no member has a newer one, iterating raises `Unreachable`.
         roster: A file from `credimus roster save`, to trust its members instead of the founders.
         interval: The least pause after an answer that failed, was no delta or had no news.
+        timeout: Iterating raises TimeoutError after so long without a newer list.
     """
     connections = list(dict.fromkeys(member._connection for member in members))
     if not connections:
         raise ValueError("name at least one member")
-    return Follower(connections, _trust_of(genesis, roster), topic, float(seconds(max_age)), float(seconds(interval)))
+    times = (float(seconds(it)) for it in (max_age, interval, timeout))
+    return Follower(connections, _trust_of(genesis, roster), topic, *times)

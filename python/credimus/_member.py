@@ -6,8 +6,9 @@ import operator
 import re
 import time
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
 from datetime import datetime
-from functools import cache
+from functools import cache, partial
 from typing import Any, Literal, TypeVar
 
 from ._amounts import Amount, Duration, exact, nats, places, rounded, seconds
@@ -15,14 +16,18 @@ from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
 from ._bans import Ban, BanPage, Blocking, BlockingLookup
 from ._calibration import Ballots
 from ._casting import Cast, cast_table
+from ._combine import subjects_of
 from ._connection import LIST_BYTES_MAX, Connection, Fields, FilePath, decode, given, locate
-from ._errors import BadAnswer, Refused
+from ._errors import BadAnswer, InvalidCertificate, Refused, UnexpectedVerdict, Unreachable
 from ._events import Events
 from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
-from ._labels import for_each_hypothesis, is_a, text_of
+from ._labels import for_each_hypothesis, is_a, some, text_of
 from ._rounds import Round, Rounds
 from ._sightings import Receipt, Refusal, Reported, Sighting, portions
 from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
+from ._trust import Trust
+from ._verify import Verdict, verify
+from ._waiting import NotYet, await_answer
 
 MODES = {"same": "panel", "own": "pool"}
 RATE_TRIES = 10
@@ -240,23 +245,37 @@ class Member:
         """The present end of the certified log, from which `verdicts` can go on later."""
         return decode(self._connection.fetch("/v1/verdicts", {"after": "now"}), Changes).position
 
-    def verdicts(self, after: str = "start", *, topic: str | None = None, follow: bool = False) -> Iterator[Change]:
+    def verdicts(
+        self, after: str = "start", *, topic: str | None = None, follow: bool = False, timeout: Duration = math.inf
+    ) -> Iterator[Change]:
         """Certified changes of verdicts, oldest first. Raises Refused rather than skip any that were pruned.
 
         Args:
             after: The `position` of a change or of `position()`, from any member of the group; or "start".
             topic: Only this topic's subjects.
             follow: Wait for further changes instead of ending.
+            timeout: Raise TimeoutError after so long without a change.
         """
+        end = time.monotonic() + (patience := seconds(timeout))
         while True:
             query = {"after": after, "topic": topic, "wait": "true" if follow else None}
-            page = decode(self._connection.fetch("/v1/verdicts", query), Changes)
+            try:
+                page = decode(self._connection.until(end).fetch("/v1/verdicts", query), Changes)
+            except Unreachable:
+                if time.monotonic() < end:
+                    raise
+                break
             yield from page.verdicts
             if page.more and page.position == after and not follow:
                 raise BadAnswer("the pages of /v1/verdicts repeat")
             if not (page.more or follow):
                 return
+            if page.verdicts:
+                end = time.monotonic() + patience
+            elif time.monotonic() >= end:
+                break
             after = page.position
+        raise TimeoutError(f"no verdict from {self._connection.url} for {patience:g} s")
 
     def certificate(self, question: str, *, first_epoch: int | None = None) -> bytes:
         """The certificate of a question, to store or to pass to `verify`.
@@ -446,6 +465,51 @@ class Member:
         """
         jury = decode(self._connection.fetch(_topic(topic), {}), Topic)
         return cast_table(self._connection, jury, subjects, ballots, ack)
+
+    def gate(
+        self,
+        topic: str,
+        subject: str | int,
+        genesis: bytes | FilePath | Trust,
+        *,
+        expect: object = None,
+        timeout: Duration = 3600,
+        **demands: Any,
+    ) -> Verdict:
+        """Wait until a jury has sealed a case, also while the member restarts, and verify its certificate.
+
+        Args:
+            topic: The jury.
+            subject: The case.
+            genesis: As for `verify`. The member itself need not be trusted.
+            expect: The hypothesis that it must be decided for. Default: any.
+            timeout: How long to wait.
+            demands: Further arguments of `verify`, such as one_in=20.
+
+        Raises:
+            TimeoutError: The case is not sealed and signed yet.
+            UnexpectedVerdict: It is undecided, or misses a requirement.
+        """
+        (case,), wanted = subjects_of([subject]), _label(expect)
+        check = partial(verify, genesis=genesis, topic=topic, subject=case, expect=wanted, **demands)
+        with suppress(InvalidCertificate):
+            check(b"")  # A job that is set up wrongly must not wait for a verdict.
+
+        def look(connection: Connection) -> bytes:
+            jury = decode(connection.fetch(_topic(topic), {}), Topic)
+            if jury.kind != "jury":
+                raise ValueError(f"{topic} is a {jury.kind}, not a jury")
+            if wanted not in (None, *jury.hypotheses):
+                raise ValueError(f"{topic} never says {wanted!r}; expect one of {some(jury.hypotheses)}")
+            belief = decode(connection.fetch(f"{_topic(topic)}/question", {"subject": case}), Belief)
+            if belief.status == "open":
+                raise NotYet("the case still takes votes")
+            return connection.fetch(f"/v1/certificates/{_id(belief.question)}", {})
+
+        verdict = check(await_answer(self._connection, seconds(timeout), look))
+        if verdict.outcome is None or verdict.is_open:
+            raise UnexpectedVerdict(f"the certificate is valid, but {case!r} has no final verdict")
+        return verdict
 
     def table_certificate(
         self, topic: str, after: str | int | datetime = 0, *, limit: int | None = None, first_epoch: int | None = None

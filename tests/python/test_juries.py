@@ -1,8 +1,11 @@
 """A calibrated jury of seven real members, from arrays to the verified table."""
 
+import socket
 import subprocess
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
+from functools import partial
 from unittest.mock import patch
 
 import numpy as np
@@ -20,6 +23,7 @@ from credimus import (
     Trust,
     UnexpectedVerdict,
     combine,
+    follow,
     verify,
     verify_table,
 )
@@ -55,6 +59,31 @@ class Juries(unittest.TestCase):
                 frame.to_csv(file)
             command = [cluster.binary, "combine", *files, "--answers", answers, "--one-in", "20", "--scores", "logits"]
             self.assertEqual(subprocess.check_output(command, text=True), rows.to_csv(index=False))
+
+    def test_a_gate_waits_for_a_verified_verdict_and_gives_up_in_time(self) -> None:
+        adopt("door", [False, True])
+        gate, ballots = partial(first.gate, "door", genesis=cluster.genesis), RECORD.ballots([[0, 1], [0.5, 0.5]])
+        self.assertRaisesRegex(TimeoutError, "no verdict within 0.1 s", gate, 1, timeout=0.1)
+        self.assertRaisesRegex(ValueError, "never says 'pass'", gate, 1, expect="pass")
+        self.assertRaises(TypeError, gate, 1, onein=20)
+        self.assertRaises(FileNotFoundError, first.gate, "door", 1, "nowhere.json")
+        self.assertRaises(Refused, first.gate, "dor", 1, cluster.genesis)
+        with ThreadPoolExecutor() as pool:
+            waiting = pool.submit(gate, 1, expect=True, one_in=20, timeout=600)
+            for member in members:
+                self.assertFalse(waiting.done())
+                member.cast_votes("door", [1, 2], ballots)
+            self.assertEqual(waiting.result().outcome, "True")
+        for case, demands in (1, {"expect": False}), (1, {"one_in": 1000}), (2, {}):
+            self.assertRaises(UnexpectedVerdict, gate, case, **demands)
+        with patch("credimus._member.await_answer", return_value=first.certificate(waiting.result().question)):
+            self.assertRaises(UnexpectedVerdict, gate, 2)
+        self.assertRaises(TimeoutError, list, first.verdicts(topic="door", follow=True, timeout=0.1))
+        with socket.create_server(("127.0.0.1", 0)) as mute:
+            silent = Member(f"http://127.0.0.1:{mute.getsockname()[1]}", timeout=86400)
+            self.assertRaises(TimeoutError, silent.gate, "door", 1, cluster.genesis, timeout=0.1)
+            with follow([silent], cluster.genesis, timeout=0.1) as updates:
+                self.assertRaises(TimeoutError, next, updates)
 
     def test_cases_and_tables_meet_requirements_or_are_refused(self) -> None:
         adopt("mail", np.array([False, True]))
