@@ -29,6 +29,7 @@ from ._casting import Cast
 from ._combine import Case, Cases, Combined, combine
 from ._decide import Decision, decide
 from ._decide_many import Decisions, Lead, decide_many
+from ._doubts import Doubt
 from ._errors import (
     BadAnswer,
     Error,
@@ -72,12 +73,12 @@ __version__ = _version
 __all__ = [
     "Ack", "Amount", "Attachment", "BadAnswer", "Ballot", "Ballots", "Ban", "Belief", "Below", "Blocking", "Blocklist",
     "BlocklistEntry", "Calibration", "Case", "Cases", "Cast", "CertifiedEntry", "CertifiedList", "CertifiedTable",
-    "CertifiedTerms", "CertifiedTopic", "Change", "Combined", "Cover", "Decision", "Decisions", "Duration", "Error",
-    "Event", "Events", "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt", "Jury",
-    "Lead", "LeftOut", "ListStanding", "Listing", "Member", "Move", "Moved", "Moves", "NotChecked", "Note", "Number",
-    "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Refusal", "Refused", "Reported",
-    "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase", "SpotCheck", "SpotChecked", "Standing",
-    "State", "Status", "Terms", "Textbook", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories",
+    "CertifiedTerms", "CertifiedTopic", "Change", "Combined", "Cover", "Decision", "Decisions", "Doubt", "Duration",
+    "Error", "Event", "Events", "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt",
+    "Jury", "Lead", "LeftOut", "ListStanding", "Listing", "Member", "Move", "Moved", "Moves", "NotChecked", "Note",
+    "Number", "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Refusal", "Refused",
+    "Reported", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase", "SpotCheck", "SpotChecked",
+    "Standing", "State", "Status", "Terms", "Textbook", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories",
     "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed", "Written", "combine", "decide", "decide_many",
     "follow", "verify", "verify_absence", "verify_blocklist", "verify_list", "verify_receipt", "verify_table",
 ]  # fmt: skip

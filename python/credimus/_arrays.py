@@ -104,6 +104,15 @@ def numeric(thing: Any) -> Any:
     return thing if is_a(thing, "numpy", "ndarray") and thing.dtype.kind in "biuf" else None
 
 
+def stacked(columns: list[Any]) -> Any:
+    """The same for columns that are arrays of numbers, as a copy."""
+    if not (columns and (numpy := sys.modules.get("numpy")) and all(hasattr(it, "__array__") for it in columns)):
+        return None
+    arrays = list(map(numpy.asanyarray, columns))
+    are_plain = all(type(it) is numpy.ndarray and it.shape == (arrays[0].size,) for it in arrays)
+    return numpy.column_stack(arrays) if are_plain and all(it.dtype.kind in "biuf" for it in arrays) else None
+
+
 def pieces(cases: Any, cells: int, read: Callable[[int], list[float]]) -> Iterator[tuple[int, int, Any]]:
     """The first case, the count and the doubles of each piece. `cases` is `numeric`, or a list for `read` to read."""
     step = max(1, PIECE_CELLS // cells)

@@ -2,19 +2,17 @@
 
 import warnings
 from array import array
-from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from . import _library
-from ._arrays import Rows, address, call, is_missing, places_of, zeros
-from ._guesses import SAMPLE_ROWS, SCALES, Guesses, Output, answers_of
-from ._labels import Labelled, Names, check_same_cases, hypotheses_of, index_of, listed, some, text_of
-from ._library import UNREADABLE, library
-
-_TELLING = 30  # fewer known answers say little about a record
-_RARITY = 3  # a class is rare if an even share would be over so many times its own
+from ._arrays import Rows, address, call, places_of, zeros
+from ._doubts import Doubt, doubt_of
+from ._guesses import Guesses, Output, answers_of
+from ._labels import Names, check_same_cases, hypotheses_of, index_of, listed, some
+from ._library import DOUBTS_MAX, UNREADABLE, library
+from ._reading import Reading, Scale, classes_of
 
 
 class Ballot(NamedTuple):
@@ -59,19 +57,22 @@ class Ballots(Rows[Ballot]):
         return Ballot(self._answer(case), self.odds[case])
 
 
-class Calibration:
+class Calibration(Reading):
     """A model's record on cases with known answers, on which it was not trained. It can be pickled.
 
     Args:
-        scores: A row for each case with a score for each hypothesis: lists, a NumPy array, or a pandas or polars
-            frame. Put no floor under probabilities. Or the model's label for each case, where None abstains.
+        scores: A row for each case with a score for each hypothesis: lists, a NumPy array, or a table of pandas,
+            polars or Arrow. Put no floor under probabilities. For two classes, one column will do. Or the model's
+            label for each case, where None abstains.
         truth: The right answer to each case.
         hypotheses: The jury's. Default: the labels of the columns, or else 0, 1 and so on.
         columns: The hypothesis of each column that has no label, such as `model.classes_`. Default: `hypotheses`.
-            A model that never saw a class has no column for it.
-        confidence: For labels, how sure the model is of each, from 0 up.
+            A model that never saw a class has no column for it. One column alone is for 1, True or "yes".
+        confidence: For labels, how sure the model is of each, from 0 up, or as a log-probability.
         logarithms: Whether the scores are log-probabilities or logits. Needed only where the numbers leave doubt.
         by_class: Keep the promise within each true class. A rare class needs this.
+        scale: Instead of `logarithms`, which of four the scores are. One column alone needs it, but for probabilities.
+        base_rates: Each class's share, by which its probability is divided, so that a rare class can be the answer.
 
     Attributes:
         known: How many cases count; `right` of them were answered rightly.
@@ -81,7 +82,7 @@ class Calibration:
         ValueError: Lengths or labels don't match. The message names them.
 
     Warns:
-        UserWarning: The model made no mistake, does no better than chance, or a class is rare. Drift is not noticed.
+        Doubt: About the known answers, and in `ballots` about drift.
     """
 
     def __init__(
@@ -94,27 +95,25 @@ class Calibration:
         confidence: Iterable[float] | None = None,
         logarithms: bool | None = None,
         by_class: bool = False,
+        scale: Scale | None = None,
+        base_rates: Iterable[Any] | None = None,
     ) -> None:
         output, truths = Output(scores), listed(truth, "truth")
         check_same_cases(output.extent, ("truth", len(truths), index_of(truth)))
         if not truths:
             raise ValueError("a calibration takes cases with known answers, and there are none")
-        self._names, self._columns = _layout(output.header, truths, hypotheses, columns)
-        self.hypotheses, self.by_class = self._names.texts, bool(by_class)
-        self._truths = _truths(truths, self._names)
-        self._has_two_orders = columns is None and self._columns.texts != self.hypotheses
-        self._form = _form(output, confidence)
-        self._look = output.look_logarithmic(self._columns) if output.header else False
-        if logarithms is None and self._look is None:
-            raise ValueError("the scores are not plainly probabilities or logarithms; give logarithms=True or False")
-        self._logarithms = bool(self._look if logarithms is None else logarithms)
+        columns = None if columns is None else listed(columns, "columns")
+        confidence = list(confidence) if isinstance(confidence, Iterator) else confidence
+        names = classes_of(output.header, truths, columns) if hypotheses is None else hypotheses_of(hypotheses)
+        super().__init__(output, names, columns, confidence, logarithms, scale, base_rates)
+        self.hypotheses, self.by_class, self._truths = names.texts, bool(by_class), _truths(truths, names)
         self._known = self._guess(output, confidence)
         self.unreadable = list(places_of(UNREADABLE, self._known.answers))
         self.known = len(truths) - len(self.unreadable)
         if not self.known:
             raise ValueError("none of the known cases can be read: each has NaN, or a negative probability")
         self._calibrate()
-        for doubt in self._doubts() if self.known >= _TELLING else ():
+        for doubt in self.doubts():
             warnings.warn(doubt, stacklevel=2)
 
     def __repr__(self) -> str:
@@ -135,80 +134,43 @@ class Calibration:
     def ballots(self, scores: Iterable[Any], *, confidence: Iterable[float] | None = None) -> Ballots:
         """The ballots on new cases, given as the known ones were. A tie abstains."""
         output = Output(scores)
-        has_any = output.header or not all(map(is_missing, output.cases))
-        if has_any and (form := _form(output, confidence)) != self._form:
-            raise ValueError(f"the known cases had {self._form}, but these have {form}")
-        if output.header and self._has_two_orders and not self._columns.apply_to(output.header):
-            raise ValueError(f"the known scores were labelled {some(self._columns.texts)}; label these columns too")
-        if output.header and len(output.cases) >= SAMPLE_ROWS:
-            look = output.look_logarithmic(self._columns)
-            if look is not None and look not in (self._look, self._logarithms):
-                raise ValueError(f"the known scores were {SCALES[self._logarithms]}, but these are {SCALES[look]}")
-        guesses, odds = self._guess(output, confidence), zeros("I", len(output.cases))
-        cast = _library.Ballots(address(guesses.answers), address(odds))
-        call(library.credimus_cast, address(self._record), guesses.for_library(), cast)
-        return Ballots(self.hypotheses, guesses.answers, odds, self, output.index)
+        self._check_alike(output, confidence)
+        return self._cast(self._guess(output, confidence), output.index)
+
+    def doubts(self, members: int = 0, one_in: int = 0) -> list[Doubt]:
+        """What speaks against these known answers: in such a jury, or by default in any."""
+        found = (_library.Doubt * DOUBTS_MAX)()
+        count = library.credimus_doubt_known(address(self._record), members, one_in, found)
+        doubts, may_divide = (doubt_of(it, self.hypotheses) for it in found[:count]), self._rates_all()
+        return [it for it in doubts if it.code != "neglected_class" or (may_divide and not self._base_rates)]
 
     def shortfall(self, members: int, one_in: int) -> str | None:
         """Why no ballot could count in such a jury, with the remedy; None if there are enough known answers."""
-        needed, known, where = library.credimus_odds_needed(members, one_in) - 1, self.known, ""
-        if self.by_class:
-            counts = Counter(self._truths) - Counter(self._truths[case] for case in self.unreadable)
-            rare = [(counts[j], name) for j, name in enumerate(self.hypotheses) if counts[j] < needed]
-            # An answer's odds leave out its own class, so the one rare class can still be answered.
-            known = needed if len(rare) < 2 else max(rare)[0]
-            where = f" in each of {some(name for _, name in rare)}"
-        if known >= needed:
+        short = [it for it in self.doubts(members, one_in) if it.code in ("few_known", "unknown_class", "short_class")]
+        # An answer's odds leave out its own class, so one short class can still be answered.
+        if not short or (len(short) == 1 and short[0].answer is not None):
             return None
+        where = f" in each of {some(it.answer for it in short)}" if len(short) > 1 else ""
         return (
-            f"{known} known answers{where} are too few: 1 in {one_in} with {members} members takes at least {needed}. "
-            "Add known answers, or lower one_in"
+            f"{short[-1].found:.0f} known answers{where} are too few: 1 in {one_in} with {members} members takes at "
+            f"least {short[-1].against:.0f}{' of each class' * self.by_class}. Add known answers, or lower one_in"
         )
 
-    def _doubts(self) -> Iterator[str]:
-        right, classes, counts = self.right, len(self.hypotheses), Counter(self._truths)
-        mistakes = sum(answer >= 0 for answer in self._known.answers) - right
-        if right and not mistakes:
-            yield "the model has not a single mistake; if it was trained on the known cases, the bound is void"
-        if right * (classes - 1) <= mistakes:
-            yield "the model does no better than chance; check that its columns name the right classes"
-        count, rarest = min((counts[j], name) for j, name in enumerate(self.hypotheses))
-        if not self.by_class and count * classes * _RARITY < len(self._truths):
-            yield f"{rarest!r} is rare, and only by_class=True bounds the wrong verdicts within each class"
-
-    def _guess(self, output: Output, confidence: object) -> Guesses:
-        if self._form == "scores":
-            return output.by_scores(self._names, self._columns, self._logarithms)
-        return output.by_labels(self._names, confidence)
+    def _cast(self, guesses: Guesses, index: object = None) -> Ballots:
+        """The guesses share their answers with the ballots, so their ties then abstain too."""
+        call(library.credimus_doubt_new, address(self._record), guesses.for_library(), drift := _library.Doubt())
+        if drift.code:
+            warnings.warn(doubt_of(drift, self.hypotheses), stacklevel=3)
+        odds = zeros("I", len(guesses.answers))
+        cast = _library.Ballots(address(guesses.answers), address(odds))
+        call(library.credimus_cast, address(self._record), guesses.for_library(), cast)
+        return Ballots(self.hypotheses, guesses.answers, odds, self, index)
 
     def _calibrate(self) -> None:
         size = library.credimus_calibration_size(len(self._truths))
         self._record = zeros("Q", size // 8 + 1)
         known = self._known.for_library(), address(self._truths), len(self.hypotheses)
         call(library.credimus_calibrate, *known, self.by_class, address(self._record), size)
-
-
-def _form(output: Output, confidence: object) -> str:
-    if output.header and confidence is not None:
-        raise ValueError("confidence goes with a label for each case, not with a table of scores")
-    return "scores" if output.header else "bare labels" if confidence is None else "labels with a confidence"
-
-
-def _layout(header: Labelled | None, truths: list[Any], hypotheses: object, columns: object) -> tuple[Names, Names]:
-    """The hypotheses, and those that have a column."""
-    own = None if columns is None else listed(columns, "columns")
-    if header and len(header.entries) < 2:
-        raise ValueError("scores needs a column for each hypothesis; for a probability p of one of two, add 1 - p")
-    if hypotheses is None and header:
-        hypotheses = own or header.labels or header.entries
-    names = hypotheses_of(sorted(set(map(text_of, truths))) if hypotheses is None else hypotheses)
-    if own is None and header and not header.are_default and names.apply_to(header):
-        own = header.labels
-    places = range(len(names.texts)) if own is None else names.places(own, "scores")
-    if header and len(header.entries) != len(places):
-        wanted = f"{len(places)}, for {some(names.texts[j] for j in places)}"
-        raise ValueError(f"scores has {len(header.entries)} columns; expected {wanted}. Name them with columns=")
-    return names, Names((names.texts[j] for j in places), "known columns")
 
 
 def _truths(truths: list[Any], names: Names) -> "array[int]":

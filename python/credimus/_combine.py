@@ -1,5 +1,6 @@
 """Whoever holds all models needs no group to learn what one would decide. This is the jury's half of the rule."""
 
+import warnings
 from array import array
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -7,10 +8,10 @@ from numbers import Integral
 from typing import Literal, NamedTuple
 
 from . import _library
-from ._arrays import Rows, address, call, is_missing, renumbered, zeros
-from ._calibration import Ballots
+from ._arrays import Rows, address, call, is_missing, places_of, renumbered, zeros
+from ._calibration import Ballots, Calibration
 from ._labels import Names, check_same_cases, index_of, labelled, listed, some, text_of
-from ._library import MEMBERS_MAX, ONE_IN_MAX, library
+from ._library import MEMBERS_MAX, ONE_IN_MAX, UNREADABLE, library
 from ._promise import explain_case
 
 
@@ -92,6 +93,15 @@ def check_ballots(ballots: object, place: str, members: int, one_in: int) -> Non
         raise TypeError(f"{place} is of type {type(ballots).__name__}; expected Calibration(...).ballots(scores)")
     if ballots.calibration and (shortfall := ballots.calibration.shortfall(members, one_in)):
         raise ValueError(f"{place}: {shortfall}")
+    if ballots.calibration:
+        warn_of_short_class(ballots.calibration, members, one_in)
+
+
+def warn_of_short_class(calibration: Calibration, members: int, one_in: int) -> None:
+    """The one doubt that depends on the jury, and leaves some ballots their worth."""
+    for doubt in calibration.doubts(members, one_in):
+        if doubt.code == "short_class":
+            warnings.warn(doubt, stacklevel=4)
 
 
 def answers_among(hypotheses: Sequence[str], ballots: Ballots, place: str) -> "array[int]":
@@ -128,10 +138,16 @@ def count_ballots(members: Sequence[Ballots | None], one_in: int, subjects: obje
     columns = (_library.Ballots * len(members))()
     for m, cast in heard.items():
         columns[m] = _library.Ballots(address(votes[m]), address(cast.odds))
-    answers, odds, counts = zeros("b", len(names)), zeros("I", len(names)), array("H", [len(heard)]) * len(names)
+    answers, odds = zeros("b", len(names)), zeros("I", len(names))
     verdicts = _library.Ballots(address(answers), address(odds))
     call(library.credimus_combine, columns, len(members), len(names), one_in, verdicts)
-    unreadable = sorted((case, m) for m, cast in heard.items() for case in cast.unreadable)
+    return Combined(first.hypotheses, int(one_in), names, answers, odds, *heard_of(votes, len(names)))
+
+
+def heard_of(answers: dict[int, "array[int]"], cases: int) -> tuple["array[int]", list[tuple[int, int]]]:
+    """How many of these members have a ballot on each case, and the case and the member of each that is lacking."""
+    unreadable = sorted((case, m) for m, its in answers.items() for case in places_of(UNREADABLE, its))
+    counts = array("H", [len(answers)]) * cases
     for case, _ in unreadable:
         counts[case] -= 1
-    return Combined(first.hypotheses, int(one_in), names, answers, odds, counts, unreadable)
+    return counts, unreadable

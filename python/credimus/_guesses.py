@@ -1,13 +1,16 @@
 """A model's output can be scores in two scales and any order, or labels. Its known cases settle how it is read."""
 
+import math
+import operator
 from array import array
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from itertools import cycle
 from typing import Any, NamedTuple
 
 from . import _library
-from ._arrays import address, call, doubles, is_missing, number, numeric, pieces, renumbered, zeros
-from ._labels import Labelled, Names, check_same_cases, columns_of, index_of, is_a, labelled, listed, some
+from ._arrays import address, call, doubles, is_missing, number, numeric, pieces, renumbered, stacked, zeros
+from ._labels import Labelled, Names, check_same_cases, columns_of, fields_of, index_of, is_a, labelled, listed, some
 from ._library import NO_ANSWER, UNREADABLE, library
 
 SAMPLE_ROWS = 32
@@ -26,6 +29,11 @@ class Guesses(NamedTuple):
         return _library.Guesses(address(self.answers), gaps, len(self.answers))
 
 
+def side_by_side(members: Sequence[Guesses]) -> Any:
+    """As the library takes several members. It borrows their columns."""
+    return (_library.Guesses * len(members))(*(it.for_library() for it in members))
+
+
 def _is_row(case: object) -> bool:
     return hasattr(case, "__len__") and not isinstance(case, str | bytes)
 
@@ -35,11 +43,10 @@ class Output:
 
     def __init__(self, scores: Any) -> None:
         self.cases, self.header, self.index = numeric(scores), columns_of(scores), index_of(scores)
+        if fields := fields_of(scores):
+            self.cases = stacked([scores[name] for name in fields])
         if isinstance(scores, Mapping):
-            columns = {label: listed(column, f"scores[{label!r}]") for label, column in scores.items()}
-            check_same_cases(*((f"scores[{it!r}]", len(columns[it]), index_of(scores[it])) for it in columns))
-            self.index = next((index for index in map(index_of, scores.values()) if index is not None), None)
-            self.cases = [Labelled(list(row), list(columns)) for row in zip(*columns.values(), strict=True)]
+            self._take_columns(scores)
         elif self.cases is None or len(self.cases.shape) < 2:
             self.cases = labelled(scores, "scores").entries
         elif len(self.cases.shape) > 2:
@@ -50,6 +57,17 @@ class Output:
             row = labelled(first, "scores[0]")
             self.header = row._replace(entries=list(range(len(row.entries))))
         self.extent = "scores", len(self.cases), self.index
+        self.name = (self.header.labels or [None])[0] if self.header else getattr(scores, "name", None)
+
+    def _take_columns(self, scores: Mapping[Any, Any]) -> None:
+        self.cases, labels = stacked(list(scores.values())), list(scores)
+        columns = {it: listed(scores[it], f"scores[{it!r}]") for it in labels} if self.cases is None else scores
+        check_same_cases(*((f"scores[{it!r}]", len(columns[it]), index_of(scores[it])) for it in labels))
+        self.index = next((index for index in map(index_of, scores.values()) if index is not None), None)
+        if self.cases is None:
+            self.cases = [Labelled(list(row), labels) for row in zip(*columns.values(), strict=True)]
+        else:
+            self.header = Labelled(list(range(len(labels))), labels)
 
     def look_logarithmic(self, columns: Names) -> bool | None:
         """What most rows of a sample say; None if they leave doubt."""
@@ -59,10 +77,11 @@ class Output:
         for i, case in enumerate(labelled(sample, "scores").entries):
             row = doubles(case, columns, f"scores[{i * step}]")
             if any(row) and all(cell == cell for cell in row):
-                looks[True if min(row) < 0 else False if abs(sum(row) - 1) <= 0.02 else None] += 1
+                is_whole = any(abs(sum(row) / whole - 1) <= 0.02 for whole in (1, 100))
+                looks[True if min(row) < 0 else False if is_whole else None] += 1
         return next((look for look, count in looks.items() if 2 * count > looks.total()), None)
 
-    def by_scores(self, hypotheses: Names, columns: Names, logarithms: bool) -> Guesses:
+    def by_scores(self, hypotheses: Names, columns: Names, logarithms: bool, shares: list[float] | None) -> Guesses:
         """A hypothesis without a column is one that the model holds impossible."""
         width, places = len(columns.texts), hypotheses.places(columns.texts, "scores")
         if not isinstance(self.cases, list):
@@ -71,10 +90,11 @@ class Output:
         answers, gaps = zeros("b", len(self.cases)), zeros("d", len(self.cases))
         for at, count, piece in pieces(self.cases, width, lambda i: doubles(self.cases[i], columns, f"scores[{i}]")):
             written = address(answers, at), address(gaps, at)
-            call(library.credimus_guess, address(piece), count, width, logarithms, *written)
+            rows = _divide(piece, [shares[j] for j in places], logarithms) if shares else piece
+            call(library.credimus_guess, address(rows), count, width, logarithms, *written)
         return Guesses(renumbered(answers, places), gaps)
 
-    def by_labels(self, hypotheses: Names, confidence: object) -> Guesses:
+    def by_labels(self, hypotheses: Names, confidence: object, logarithms: bool) -> Guesses:
         """None abstains, and NaN can't be read."""
         try:
             answers = answers_of(self.cases, hypotheses, "scores")
@@ -84,10 +104,20 @@ class Output:
             return Guesses(answers, None)
         gaps = array("d", map(number, listed(confidence, "confidence")))
         check_same_cases(self.extent, ("confidence", len(gaps), index_of(confidence)))
+        if logarithms:
+            gaps = array("d", [math.exp(gap) if gap <= 0 else math.nan for gap in gaps])
         for case, gap in enumerate(gaps):
             if answers[case] >= 0 and not gap >= 0:
                 answers[case] = UNREADABLE
         return Guesses(answers, gaps)
+
+
+def _divide(piece: Any, shares: list[float], logarithms: bool) -> Any:
+    """Rows of scores by their columns' base rates."""
+    step, row = (operator.sub, list(map(math.log, shares))) if logarithms else (operator.truediv, shares)
+    if isinstance(piece, array):
+        return array("d", map(step, piece, cycle(row)))
+    return step(piece.reshape(-1, len(row)), row)
 
 
 def answers_of(labels: Sequence[object], hypotheses: Names, place: str) -> "array[int]":

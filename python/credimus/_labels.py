@@ -27,8 +27,20 @@ def is_a(thing: object, module: str, name: str) -> bool:
     return isinstance(thing, getattr(sys.modules.get(module), name, ()))
 
 
+def fields_of(thing: Any) -> list[str] | None:
+    """The names in a table of Arrow, or NumPy's records. Arrow keeps pandas' index as a column, which is left out."""
+    if is_a(thing, "pyarrow", "Table") or is_a(thing, "pyarrow", "RecordBatch"):
+        index = (thing.schema.pandas_metadata or {}).get("index_columns", ())
+        return [name for name in thing.schema.names if name not in index]
+    has_records = (is_a(thing, "numpy", "ndarray") or is_a(thing, "numpy", "void")) and thing.dtype.names
+    return list(thing.dtype.names) if has_records else None
+
+
 def columns_of(thing: Any) -> Labelled | None:
     """The places of a frame's columns, with their labels. None for anything else."""
+    if fields := fields_of(thing):
+        places = list(range(len(fields)))
+        return Labelled(places, None if fields == [f"f{j}" for j in places] else fields)
     if not (is_a(thing, "pandas", "DataFrame") or is_a(thing, "polars", "DataFrame")):
         return None
     labels, places = list(thing.columns), list(range(len(thing.columns)))
@@ -49,7 +61,16 @@ def labelled(thing: Any, place: str) -> Labelled:
         return Labelled(list(thing.values()), list(thing))
     if is_a(thing, "pandas", "Series"):
         return _indexed(thing.tolist(), thing.index)
-    if columns := columns_of(thing):
+    if is_a(thing, "pyarrow", "Array") or is_a(thing, "pyarrow", "ChunkedArray"):
+        return Labelled(thing.to_pylist())
+    if (columns := columns_of(thing)) and (fields := fields_of(thing)):
+        if len(thing.shape) == 0:
+            return columns._replace(entries=list(thing.tolist()))
+        if getattr(thing, "ndim", 1) > 1:
+            return Labelled(list(thing))
+        cells = zip(*(listed(thing[name], place) for name in fields), strict=True)
+        return Labelled([columns._replace(entries=list(row)) for row in cells])
+    if columns:
         is_polars = is_a(thing, "polars", "DataFrame")
         rows = [columns._replace(entries=list(row)) for row in (thing.rows() if is_polars else thing.itertuples(False))]
         return Labelled(rows) if is_polars else _indexed(rows, thing.index)

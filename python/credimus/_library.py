@@ -29,6 +29,7 @@ HYPOTHESES_MAX = 64
 TOTAL_MAX = 1 << 57
 WEIGHT_ONE = 65536
 ONE_IN_MAX = 1_000_000
+DOUBTS_MAX = 16
 SAMPLE_MAX = 100_000
 SEED_SIZE = 65
 STAMP_SIZE = 160
@@ -267,6 +268,12 @@ class Decisions(Structure):
     _fields_ = [(name, c_void_p) for name in ("answers", "leaders", "leads", "unreadable")]
 
 
+class Doubt(Structure):
+    """struct credimus_doubt"""
+
+    _fields_ = [("code", c_uint32), ("answer", c_int32), ("found", c_double), ("against", c_double)]
+
+
 class Votes(Structure):
     """struct credimus_votes"""
 
@@ -332,8 +339,14 @@ library.credimus_calibration_size.restype = c_size_t
 library.credimus_calibrate.argtypes = (POINTER(Guesses), c_void_p, c_uint32, c_int, c_void_p, c_size_t, FAULT)
 library.credimus_cast.argtypes = (c_void_p, POINTER(Guesses), POINTER(Ballots), FAULT)
 library.credimus_combine.argtypes = (POINTER(Ballots), c_uint32, c_size_t, c_uint32, POINTER(Ballots), FAULT)
-library.credimus_odds_needed.argtypes = (c_uint32, c_uint32)
-library.credimus_odds_needed.restype = c_uint64
+library.credimus_doubt_known.argtypes = (c_void_p, c_uint32, c_uint32, POINTER(Doubt))
+library.credimus_doubt_new.argtypes = (c_void_p, POINTER(Guesses), POINTER(Doubt), FAULT)
+library.credimus_pool_size.argtypes = (c_uint32, c_size_t)
+library.credimus_pool_size.restype = c_size_t
+library.credimus_pool_learn.argtypes = (
+    POINTER(Guesses), c_uint32, c_void_p, c_uint32, c_int, c_void_p, c_size_t, c_void_p, FAULT,
+)  # fmt: skip
+library.credimus_pool_guess.argtypes = (c_void_p, POINTER(Guesses), c_void_p, c_void_p, c_void_p, FAULT)
 library.credimus_stamp_read.argtypes = (*BUFFER, POINTER(Stamp), FAULT)
 library.credimus_stamp_write.argtypes = (POINTER(Stamp), c_char_p)
 library.credimus_stamp_write.restype = None

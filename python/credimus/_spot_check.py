@@ -15,6 +15,7 @@ from ._arrays import Rows, address, call, is_missing, number, zeros
 from ._connection import FilePath
 from ._labels import Names, labelled, some, text_of
 from ._library import NO_ANSWER, ONE_IN_MAX, SAMPLE_MAX, STAMP_SIZE, library
+from ._reading import Scale
 from ._sample import Sample, Sheet
 from ._votes import Votes
 
@@ -186,7 +187,7 @@ class SpotCheck:
         hypotheses: The classes. Default: all that the members name, or else 0, 1 and so on.
         subjects: The names of the cases. Default: pandas' index, or else their places.
         sureness: For members that give labels, their confidence in each; arranged as `models`.
-        logarithms: Whether scores are log-probabilities or logits. Needed only where the numbers leave doubt.
+        logarithms: As for `Calibration`, and so are `scale` and `base_rates`.
 
     Raises:
         ValueError: Lengths or labels don't match. The message names them.
@@ -200,8 +201,10 @@ class SpotCheck:
         subjects: Iterable[object] | None = None,
         sureness: Iterable[Any] | None = None,
         logarithms: bool | None = None,
+        scale: Scale | None = None,
+        base_rates: Iterable[Any] | None = None,
     ) -> None:
-        self._votes = Votes(models, hypotheses, subjects, sureness, logarithms)
+        self._votes = Votes(models, hypotheses, subjects, sureness, (logarithms, scale, base_rates))
         self.hypotheses = self._votes.classes.texts
 
     def draw(self, size: int, *, witnesses: int | None = None, seed: str | int | None = None) -> Sample:

@@ -10,18 +10,33 @@ from typing import Any
 
 from . import _library
 from ._arrays import address, is_missing
-from ._calibration import Ballots, _form, _layout
+from ._calibration import Ballots
 from ._combine import answers_among, subjects_of
-from ._guesses import Guesses, Output
-from ._labels import Names, check_same_cases, columns_of, hypotheses_of, index_of, is_a, labelled, listed, some, text_of
+from ._guesses import Guesses, Output, side_by_side
+from ._labels import (
+    Names,
+    check_same_cases,
+    columns_of,
+    fields_of,
+    hypotheses_of,
+    index_of,
+    is_a,
+    labelled,
+    listed,
+    some,
+    text_of,
+)
 from ._library import MEMBERS_MAX
+from ._reading import Reading, Scale, classes_of, is_lone
+
+_Dialect = tuple[bool | None, Scale | None, object]  # the last arguments of a `Reading`
 
 
 def _by_member(models: Any, place: str) -> dict[str, Any]:
+    if columns_of(models):
+        return _split(models)
     if is_a(models, "numpy", "ndarray"):
         models = list(models)
-    elif columns_of(models):
-        return _split(models)
     named = models.items() if isinstance(models, Mapping) else enumerate(labelled(models, place).entries)
     return {text_of(name): output for name, output in named}
 
@@ -31,21 +46,24 @@ def _split(frame: Any) -> dict[str, Any]:
 
     An empty label abstains, as it does in a file.
     """
-    if strays := [name for name in frame.columns if text_of(name).lower() in ("subject", "id", "truth")]:
+    names, members = fields_of(frame) or list(frame.columns), dict[str, Any]()
+    if strays := [name for name in names if text_of(name).lower() in ("subject", "id", "truth")]:
         raise ValueError(f"models has the columns {some(strays)}, which are no members; leave them out")
-    members: dict[str, Any] = {}
-    for name in frame.columns:
+    for name in names:
         member, _, answer = text_of(name).partition(":")
-        if not answer:
+        if answer:
+            members.setdefault(member, {})[answer] = frame[name]
+        else:
             members[member] = [None if is_missing(it) else it for it in listed(frame[name], member)]
-        elif member not in members:
-            own = [it for it in frame.columns if text_of(it).startswith(f"{member}:")]
-            members[member] = frame[own]
-            members[member].columns = [it.partition(":")[2] for it in own]
     return members
 
 
-def _classes(outputs: list[Output | Ballots]) -> list[str]:
+def _is_bare_score(output: Output | Ballots) -> bool:
+    """As a frame's column, it could be one member's, or one class's of a single model."""
+    return isinstance(output, Output) and not output.header and is_lone(output, Names(()), None)
+
+
+def _classes(outputs: list[Output | Ballots], scale: Scale | None) -> list[str]:
     """All that any member names. Columns without labels count only if nothing else does."""
     named: dict[str, None] = {}
     labels: set[Any] = set()
@@ -53,10 +71,12 @@ def _classes(outputs: list[Output | Ballots]) -> list[str]:
     for output in outputs:
         if isinstance(output, Ballots):
             named |= dict.fromkeys(output.hypotheses)
+        elif is_lone(output, Names(()), scale):
+            width = max(width, 2)
         elif output.header is None:
             labels |= {it for it in set(output.cases) if not is_missing(it)}
         elif output.header.labels and not output.header.are_default:
-            named |= dict.fromkeys(map(text_of, output.header.labels))
+            named |= dict.fromkeys(classes_of(output.header, (), None).texts)
         else:
             width = max(width, len(output.header.entries))
     # pandas turns whole numbers into floats in a column that has a gap.
@@ -67,23 +87,18 @@ def _classes(outputs: list[Output | Ballots]) -> list[str]:
     return places or found
 
 
-def _guesses(output: Output | Ballots, classes: Names, sureness: object, logarithms: bool | None) -> Guesses:
+def _guesses(output: Output | Ballots, classes: Names, sureness: object, dialect: _Dialect) -> Guesses:
     if isinstance(output, Ballots):
         return Guesses(array("b", answers_among(classes.texts, output, "ballots")), array("d", output.odds))
-    if _form(output, sureness) != "scores":
-        answers, gaps = output.by_labels(classes, sureness)
-        return Guesses(answers, None if gaps is None else array("d", [round(gap, 6) for gap in gaps]))
-    _, columns = _layout(output.header, [], classes.texts, None)
-    if logarithms is None and (logarithms := output.look_logarithmic(columns)) is None:
-        raise ValueError("the scores are not plainly probabilities or logarithms; give logarithms=True or False")
-    return output.by_scores(classes, columns, logarithms)
+    answers, gaps = Reading(output, classes, None, sureness, *dialect)._guess(output, sureness)
+    return Guesses(answers, array("d", [round(gap, 6) for gap in gaps]) if gaps and sureness is not None else gaps)
 
 
 class Votes:
     """A copy of what all members said. `given` has the subjects as they came, and `subjects` as text."""
 
     def __init__(
-        self, models: object, hypotheses: object, subjects: object, sureness: object, logarithms: bool | None
+        self, models: object, hypotheses: object, subjects: object, sureness: object, dialect: _Dialect
     ) -> None:
         raw, sure = _by_member(models, "models"), {} if sureness is None else _by_member(sureness, "sureness")
         if not 1 <= len(raw) <= MEMBERS_MAX:
@@ -91,12 +106,16 @@ class Votes:
         if strangers := sure.keys() - raw.keys():
             raise ValueError(f"sureness has {some(sorted(strangers))}, but the members are {some(raw)}")
         outputs = {name: it if isinstance(it, Ballots) else Output(it) for name, it in raw.items()}
+        if columns_of(models) and any(_is_bare_score(it) for it in outputs.values()):
+            raise ValueError(
+                "models has columns of scores; give one model's table in a list, or name them MEMBER:CLASS"
+            )
         self._name_cases(outputs, index_of(models) if columns_of(models) else None, subjects)
-        self.classes = hypotheses_of(_classes(list(outputs.values())) if hypotheses is None else hypotheses)
+        self.classes = hypotheses_of(_classes(list(outputs.values()), dialect[1]) if hypotheses is None else hypotheses)
         self.members: dict[str, Guesses] = {}
         for name, output in outputs.items():
             try:
-                self.members[name] = _guesses(output, self.classes, sure.get(name), logarithms)
+                self.members[name] = _guesses(output, self.classes, sure.get(name), dialect)
             except ValueError as why:
                 raise ValueError(f"member {name!r}: {why}") from None
 
@@ -119,7 +138,7 @@ class Votes:
 
     def for_library(self) -> _library.Votes:
         """It borrows the columns."""
-        members = (_library.Guesses * len(self.members))(*(it.for_library() for it in self.members.values()))
+        members = side_by_side(list(self.members.values()))
         classes = (c_char_p * len(self.classes.texts))(*map(str.encode, self.classes.texts))
         rows = self._text, address(self._offsets), len(self.subjects)
         return _library.Votes(members, classes, *rows, len(members), len(classes))

@@ -6,7 +6,8 @@ foreach name : ['verify', 'member', 'topics', 'follow', 'receipts', 'bad_answers
 endforeach
 test('python claims', find_program('python3'), args: files('installed.py', 'test_claims.py'), env: claims_environment,
   suite: ['python', 'cluster'], depends: [claims, libcredimus])
-foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'sklearn': 'pandas,scikit-learn',
+foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'doubts': 'pandas,pyarrow',
+    'sklearn': 'lightgbm,pandas,scikit-learn,xgboost-cpu',
     'spot_check': 'pandas,polars,scikit-learn',
     'juries': 'pandas', 'tables': 'pandas,polars', 'classifiers': 'matplotlib,scikit-learn'}
   test('python ' + name, find_program('python3'), args: [files('installed.py'), '--with', packages, files('test_' + name + '.py')],
