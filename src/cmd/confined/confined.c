@@ -16,7 +16,6 @@
 #include "confine/child.h"
 #include "home/interrupt.h"
 #include "home/owner.h"
-#include "import/input.h"
 
 /* Many times what the largest file takes. */
 enum { CONFINED_PATIENCE_S = 600, CONFINED_PATIENCE_S_MAX = 1000000 };
@@ -171,14 +170,14 @@ static int confined_conclude(const struct confined_parent *parent, bool is_sound
     char what[160];
     if (parent->job->is_refused) return COMMAND_REFUSED;
     if (parent->lacks_memory || (WIFEXITED(status) && WEXITSTATUS(status) == INSIDE_NO_MEMORY))
-        (void)snprintf(what, sizeof what, "ran out of memory: " INPUT_MEMORY_ADVICE);
+        (void)snprintf(what, sizeof what, "ran out of memory: " CHILD_MEMORY_ADVICE);
     else if (!is_sound)
         (void)snprintf(what, sizeof what, "asked for something that it must not, and was stopped");
     else if (child_hangs(&parent->child))
         (void)snprintf(what, sizeof what, "hung for %llu s, and was stopped (" CONFINED_PATIENCE_VARIABLE ")",
                        (unsigned long long)parent->child.patience_ms / 1000);
     else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
-        (void)snprintf(what, sizeof what, "was killed, as happens when memory runs out: " INPUT_MEMORY_ADVICE);
+        (void)snprintf(what, sizeof what, "was killed, as happens when memory runs out: " CHILD_MEMORY_ADVICE);
     else if (WIFSIGNALED(status))
         (void)snprintf(what, sizeof what, "crashed (%s)", strsignal(WTERMSIG(status)));
     else if (WEXITSTATUS(status) > COMMAND_USAGE)

@@ -10,6 +10,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "confine/child.h"
 #include "home/owner.h"
 #include "import/feed/feed_server.h"
 #include "import/secrets.h"
@@ -72,7 +73,7 @@ static enum status input_read(struct importer *importer, const char *path, struc
     if (error == EFBIG)
         return importer_fail(importer, STATUS_TOO_LARGE, "%s is larger than 256 MiB; split it", input->name);
     if (error == ENOMEM)
-        return importer_fail(importer, STATUS_IO, "%s: there is too little memory to read it; " INPUT_MEMORY_ADVICE,
+        return importer_fail(importer, STATUS_IO, "%s: there is too little memory to read it; " CHILD_MEMORY_ADVICE,
                              input->name);
     if (error != 0)
         return importer_fail(importer, error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, "%s: %s", input->name,

@@ -7,8 +7,7 @@
 #include "import/importer.h"
 #include "reader/report.h"
 
-#define INPUT_STANDARD      "standard input"
-#define INPUT_MEMORY_ADVICE "allow it more memory, or split the input and take one part at a time"
+#define INPUT_STANDARD "standard input"
 
 struct input {
     char name[PATH_MAX]; /* for messages: a URL loses what may be a key */

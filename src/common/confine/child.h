@@ -32,4 +32,7 @@ static inline bool child_hangs(const struct child *child) { return child->silent
 /* Waits for its end, or kills it if it hangs or `kills` is set. Returns the status of waitpid. */
 int child_end(struct child *child, bool kills);
 
+/* For the user whose files are too much for it. */
+#define CHILD_MEMORY_ADVICE "allow it more memory, or split the input and take one part at a time"
+
 #endif
