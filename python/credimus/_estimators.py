@@ -14,7 +14,7 @@ class Voter:
 
     def __init__(self, model: Any, classes: Any = None, looks_inside: bool = True) -> None:
         self.model, self._has_codes = model, classes is not None
-        self.classes = classes if self._has_codes else getattr(model, "classes_", None)
+        self.classes: Any = classes if self._has_codes else getattr(model, "classes_", None)
         core = _core(model) if looks_inside else model
         self._threshold = _threshold(core) if looks_inside else None
         self._has_pairs = getattr(core, "decision_function_shape", None) == "ovo" and (

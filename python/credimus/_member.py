@@ -493,7 +493,7 @@ class Member:
         (case,), wanted = subjects_of([subject]), _label(expect)
         check = partial(verify, genesis=genesis, topic=topic, subject=case, expect=wanted, **demands)
         with suppress(InvalidCertificate):
-            check(b"")  # A job that is set up wrongly must not wait for a verdict.
+            check(certificate=b"")  # A job that is set up wrongly must not wait for a verdict.
 
         def look(connection: Connection) -> bytes:
             jury = decode(connection.fetch(_topic(topic), {}), Topic)
@@ -506,7 +506,7 @@ class Member:
                 raise NotYet("the case still takes votes")
             return connection.fetch(f"/v1/certificates/{_id(belief.question)}", {})
 
-        verdict = check(await_answer(self._connection, seconds(timeout), look))
+        verdict = check(certificate=await_answer(self._connection, seconds(timeout), look))
         if verdict.outcome is None or verdict.is_open:
             raise UnexpectedVerdict(f"the certificate is valid, but {case!r} has no final verdict")
         return verdict

@@ -164,7 +164,7 @@ class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  
         likeliest = np.argmax(self._probabilities(guesses) if self._pooled else sum(votes), axis=1)
         return self.classes_[np.where(answers >= 0, answers, likeliest)]
 
-    @available_if(lambda self: self.weights == "learned")  # type: ignore[misc]
+    @available_if(lambda self: self.weights == "learned")  # type: ignore[untyped-decorator]
     def predict_proba(self, X: Any) -> Any:
         """The pooled belief, which the promise does not cover. By class, it takes all classes for equally common."""
         return self._probabilities(self._guesses(X))

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import pandas as pd
 import pyarrow as pa
+import pyarrow.parquet
 
 from credimus import Calibration, SpotCheck, combine, decide
 
@@ -132,7 +133,7 @@ class OneJudgement(unittest.TestCase):
     def test_arrow_and_records_are_read_by_their_names(self) -> None:
         (frame, *_), truth = tables_of(Input(set()))
         wanted, turned = list(Calibration(frame[:300], truth).ballots(frame)), frame[PETS[::-1]]
-        table = pa.Table.from_pandas(turned, preserve_index=True)
+        table = pyarrow.parquet.read_table(pa.BufferReader(turned.to_parquet(index=True)))
         records = turned.to_records(index=False)
         for scores in table, table.to_batches()[0], records, list(records), np.rec.fromarrays(frame.to_numpy().T):
             self.assertEqual(list(Calibration(scores[:300], pa.chunked_array([truth]), PETS).ballots(scores)), wanted)
