@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "../seed.h"
 #include "base/limits.h"
 #include "base/prng.h"
 #include "cbor_oracle.h"
@@ -669,13 +670,6 @@ static enum status copy_item(struct reader *reader, struct writer *writer) {
     }
     for (uint64_t i = 0; i < number; i++) TRY(copy_item(reader, writer));
     return STATUS_OK;
-}
-
-static uint64_t seed_of_run(void) {
-    const char *text = getenv("SEED");
-    uint64_t seed = text != NULL ? strtoull(text, NULL, 10) : 20261122;
-    printf("seed %llu\n", (unsigned long long)seed);
-    return seed;
 }
 
 enum { VALUE_BYTES_MAX = 1 << 16 };
