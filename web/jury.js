@@ -30,7 +30,7 @@ function caseForm(name) {
 }
 
 /** @param {string} name */
-const tableCard = (name) => requestedCard(name, 'table', `It proves up to ${figure(CASES_VERIFIED)} recent cases, and that none between them was left out.`,
+const tableCard = (name) => requestedCard(name, 'table', `It proves up to ${figure(CASES_VERIFIED)} recent cases, and that no sealed one between them was left out.`,
   () => fetchAndCheck(`/v1/topics/${name}/table?limit=${CASES_VERIFIED}`, { claim: 'table', topic: name }, (result) => ({ ...signedCheck(result, 'this table'), result })),
   ({ result }) => result && certifiedCases(result));
 

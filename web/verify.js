@@ -1141,7 +1141,7 @@ async function stepTable(found) {
   const least = (field, last) => rows.reduce((so, row) => Math.min(so, row[field]), last);
   found.table = { after: positionOf(file.after, file.afterHash), until: positionOf(count, signed), rows,
     oneIn: least('oneIn', belief.jury.one_in), members: least('members', belief.jury.members) };
-  return `the ${rows.length} rows are the jury’s cases up to that one, with nothing added or left out`;
+  return `the ${rows.length} rows are the jury’s sealed cases up to that one, with none added or left out`;
 }
 
 /** A step that names claims is only for those, and one that says null had nothing to check.

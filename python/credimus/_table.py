@@ -59,7 +59,7 @@ def verify_table(
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
 ) -> CertifiedTable:
-    """Check offline that these are a jury's cases, with none added, changed or left out; otherwise like `verify`.
+    """Check offline that these are a jury's sealed cases, with none added, changed or left out; else like `verify`.
 
     `after` is the position at which the table must begin: the last table's `until`, or 0 for the jury's start.
     """

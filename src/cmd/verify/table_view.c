@@ -32,15 +32,18 @@ json_t *table_view_range(const struct verified_table *table) {
 static void table_view_print_summary(FILE *out, const struct verify_result *result) {
     const struct verified_table *table = &result->table;
     char first[RFC3339_BYTES], last[RFC3339_BYTES], sentence[PROMISE_SENTENCE_BYTES];
-    (void)fprintf(out, "OK  a table of the jury %.*s, with nothing added or left out\n  ",
+    (void)fprintf(out, "OK  a table of the jury %.*s, with no sealed case added or left out\n  ",
                   (int)result->topic_name.bytes, (const char *)result->topic_name.data);
     table_view_print_range(out, table);
     if (table_view_count(table) > 0)
         (void)fprintf(out, "\n  sealed from %s to %s",
                       rfc3339_put(table->first_time_s * 1000000, RFC3339_SECONDS, first),
                       rfc3339_put(result->belief.verdict_time_us, RFC3339_SECONDS, last));
-    (void)fprintf(out, "\n  %s\n  " PROMISE_CASES_ASSUMPTION "\n",
-                  promise_of_cases(table->one_in, result->belief.terms.is_by_class, table->heads, sentence));
+    (void)fprintf(
+        out,
+        "\n  %s\n  " PROMISE_CASES_ASSUMPTION
+        "\n  The bound also counts cases that lack a quorum, and so a row. Check that yours are all here.\n",
+        promise_of_cases(table->one_in, result->belief.terms.is_by_class, table->heads, sentence));
 }
 
 static json_t *table_view_summary(const struct verify_result *result) {
