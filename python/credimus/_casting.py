@@ -23,9 +23,13 @@ PASSING = ("BUSY", "TOO_OFTEN", "HANDING_OVER")
 
 
 class Cast(Written, frozen=True):
-    """What became of a table of ballots. Nothing was sent on the `unreadable` subjects, so they can be mended."""
+    """What became of a table of ballots. Nothing was sent on the `unreadable` subjects, so they can be mended.
+
+    `different` counts the duplicates that differ from this member's earlier ballots, which stay.
+    """
 
     unreadable: tuple[str, ...] = ()
+    different: int = 0
 
 
 def cast_table(connection: Connection, jury: Topic, subjects: object, ballots: Ballots, ack: Ack) -> Cast:
@@ -52,6 +56,7 @@ def cast_table(connection: Connection, jury: Topic, subjects: object, ballots: B
         refusals=tuple(refusal for part in parts for refusal in part.refusals),
         warning=next((part.warning for part in parts if part.warning), None),
         late=sum(part.late for part in parts),
+        different=sum(part.different for part in parts),
         unreadable=tuple(names[case] for case in ballots.unreadable),
     )
 
@@ -74,15 +79,15 @@ def _items(topic: str, names: list[str], ballots: Ballots) -> Iterator[Fields]:
             yield {"topic": topic, "subject": name, "vote": None}
 
 
-def _send(connection: Connection, portion: list[Fields], ack: Ack) -> Written:
+def _send(connection: Connection, portion: list[Fields], ack: Ack) -> Cast:
     """Waits for a busy member. Cases that were sealed on the way don't stop the rest."""
     end = time.monotonic() + connection.timeout
     while True:
         try:
-            return decode(connection.fetch("/v1/evidence", {"ack": ack, "atomic": "false"}, portion), Written)
+            return decode(connection.fetch("/v1/evidence", {"ack": ack, "atomic": "false"}, portion), Cast)
         except Refused as refusal:
             if refusal.error == "QUESTION_CLOSED" and "refused" in refusal.problem:
-                return decode(msgspec.json.encode(refusal.problem), Written)
+                return decode(msgspec.json.encode(refusal.problem), Cast)
             if refusal.error not in PASSING or time.monotonic() > end:
                 raise
         time.sleep(0.2)

@@ -356,6 +356,21 @@ def members_cast_the_models_ballots(group: Cluster) -> None:
     assert calibration["sure"] == sum((ballots[case][-1] or (0, 0))[1] >= 15 for case in new), calibration
 
 
+def mistakes_are_told_in_time(group: Cluster) -> None:
+    models, member, new = invent(1, 600, shares=(6, 2, 2)), group.members[0].directory, range(300, 600)
+    adopt(group, "wary", one_in=5)
+    options = ["--topic", "wary", "--known", models.file("known.csv", 0, range(300), with_truth=True)]
+    write("wrong.csv", ["id", *CLASSES], ([f"q{case}", 0.001, 0.001, 0.998] for case in new))
+    run("import", member, "wrong.csv", *options, "--strict", expect=1, says="unlike the known ones")
+    for result in "300 accepted", "0 accepted, 300 voted on before":
+        assert run("import", member, models.file("today.csv", 0, new), *options, "--strict") == f"300 cases: {result}\n"
+    run("import", member, "wrong.csv", *options, says="differ from this member's earlier ones")
+    assert json.loads(run("import", member, "wrong.csv", *options, "--json", says="unlike"))["different"] > 200
+    advice = run("topic", "end", member, "wary").partition("save it first: credimus ")[2].partition("\n")[0]
+    run(*advice.replace("MEMBER_DIR", str(member)).split())
+    assert "no sealed case added" in run("verify", "FILE", "--genesis", group.genesis)
+
+
 def members_divide_by_base_rates(group: Cluster) -> None:
     models, member = divided(invent(1, 320, shares=(5, 4, 1)), (1e-3, 1e-3, 1)), group.members[0].directory
     adopt(group, "rare", one_in=5)
@@ -479,6 +494,7 @@ def main() -> None:
         members_cast_the_models_ballots(group)
         late_and_repeated_rows_fail_nothing(group)
         doubts_are_named(group)
+        mistakes_are_told_in_time(group)
         members_divide_by_base_rates(group)
         a_long_file_goes_in_pieces(group)
 

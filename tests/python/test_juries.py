@@ -96,7 +96,7 @@ class Juries(unittest.TestCase):
             member.cast_votes("mail", subjects, ballots, ack="final")
         cluster.settle()
         again = first.cast_votes("mail", [*subjects, "new"], RECORD.ballots([[1, 0]] * 4))
-        self.assertEqual((again.accepted, again.duplicates + again.late), (1, 3))
+        self.assertEqual((again.accepted, again.duplicates + again.late, again.different), (1, 3, 2))
 
         trust, belief = Trust(cluster.genesis), first.read_subject("mail", "107")
         single, whole = first.certificate(belief.question), first.table_certificate("mail")

@@ -32,6 +32,7 @@ enum {
     OPTION_QUESTION,
     OPTION_SUBJECT,
     OPTION_KNOWN,
+    OPTION_STRICT,
     OPTION_SKIP_UNKNOWN,
     OPTION_CERTAIN,
     OPTION_ROUND,
@@ -55,6 +56,7 @@ static const struct option_spec options[] = {
     {"subject", "NAME", "with a jury or series as --topic: the subject, for a file that names none", 0},
     {"known", "FILE",
      "with a calibrated jury as --topic: the same model's scores on other cases, with a column \"truth\"", 0},
+    {"strict", NULL, "with --known: cast nothing if there is a warning", 0},
     {"skip-unknown", NULL, "skip subjects without a question instead of refusing the file", 0},
     {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
     {"round", NULL, "round llr and loglik to 9 decimal places, instead of refusing more", 0},
@@ -152,7 +154,9 @@ static bool import_is_jury(const struct import *import) {
 }
 
 static void import_begin_delivery(struct import *import) {
+    json_t *calibration = import->delivery.calibration;
     import->delivery = deliver_begin(&import->run.importer, import->ack);
+    import->delivery.calibration = calibration;
     import->delivery.is_series = strcmp(reply_text(import->topic, "kind", ""), "series") == 0;
     import->delivery.is_jury = import_is_jury(import);
 }
@@ -207,7 +211,7 @@ static void import_print_notes(struct import *import) {
     import->tally.counts[TALLY_ITEMS] += import->upload.count;
     if (import->topic == NULL && !import->is_followed) import->tally.counts[TALLY_ITEMS] -= import->delivery.skipped;
     if (!importer->is_json) account_print(&import->tally.account, importer, NULL);
-    if (import->model != NULL) import->delivery.calibration = own_model_report(import->model);
+    if (import->model != NULL && import->is_followed) import->delivery.calibration = own_model_report(import->model);
     if (importer->is_json) return;
     tally_print_notes(&import->tally, importer);
     if (import->certain_votes > 0 && import->topic == NULL)
@@ -328,6 +332,8 @@ static int import_find_topic(struct import *import) {
     int code = name != NULL ? engine_connect(&import->run) : COMMAND_DONE;
     if (code != COMMAND_DONE) return code;
     enum status status = name != NULL ? importer_find_rounds(&import->run.importer, name, &import->topic) : STATUS_OK;
+    if (known == NULL && option_given(import->invocation, OPTION_STRICT))
+        return command_misuse(import->invocation, "--strict is for a calibrated jury, and goes with --known");
     if (known == NULL) return COMMAND_DONE;
     if (strcmp(known, import->invocation->arguments[1]) == 0)
         return command_misuse(import->invocation, "--known takes a file of other cases than those that are imported");
@@ -343,7 +349,7 @@ static bool import_wants_reports(const struct import *import) {
 
 static int import_load(struct import *import) {
     const char *place = import->invocation->arguments[1];
-    if (strcmp(place, "-") != 0 || import_wants_reports(import))
+    if (strcmp(place, "-") != 0 || import_wants_reports(import) || option_given(import->invocation, OPTION_STRICT))
         return engine_load(import->invocation, place, &import->input);
     return engine_exit(&import->run, pipe_load(&import->run.importer, &import->input, &import->is_followed));
 }
@@ -478,9 +484,19 @@ static int import_convert(struct import *import, const char *question) {
     return engine_exit(&import->run, status);
 }
 
+/* Ballots are for good, so what speaks against them is said first. */
+static int import_judge_model(struct import *import) {
+    import->delivery.calibration = own_model_report(import->model);
+    const json_t *warning = json_array_get(json_object_get(import->delivery.calibration, "warnings"), 0);
+    if (warning == NULL || !option_given(import->invocation, OPTION_STRICT)) return COMMAND_DONE;
+    return command_refuse(import->invocation, status_name(STATUS_CONFLICT), "with --strict, nothing was cast: %s",
+                          import->invocation->json ? json_string_value(warning) : "see the warning above");
+}
+
 static int import_send_file(struct import *import, const char *format, struct upload_reading *reading) {
     int code = read_lines(import, format, reading);
     if (code == COMMAND_DONE && import->is_dry) code = judge_lines(import);
+    if (code == COMMAND_DONE && import->model != NULL) code = import_judge_model(import);
     return code == COMMAND_DONE && import->run.importer.client != NULL ? send_all(import) : code;
 }
 

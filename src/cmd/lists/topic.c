@@ -55,6 +55,13 @@ static void topic_print_adopted(const json_t *topic) {
     topic_print_terms(topic);
 }
 
+static void topic_print_loss(const char *name) {
+    (void)printf(
+        "  Its end drops its list or its open rounds, and a calibrated jury's tables and ballots.\n"
+        "  To keep such a table, save it first: credimus certificate MEMBER_DIR --topic %s --after 0 -o FILE\n",
+        name);
+}
+
 static void topic_print_proposed(const json_t *proposal) {
     const json_t *votes = json_object_get(proposal, "votes");
     const char *name = screen_name(reply_text(proposal, "topic", "?"));
@@ -63,7 +70,10 @@ static void topic_print_proposed(const json_t *proposal) {
                  json_array_size(votes), reply_whole(proposal, "needed"));
     topic_print_names(votes, ", ");
     (void)printf(")\n");
-    if (!is_end) topic_print_terms(proposal);
+    if (is_end)
+        topic_print_loss(name);
+    else
+        topic_print_terms(proposal);
     (void)printf("  To agree: credimus topic vote MEMBER_DIR %s %s\n", name,
                  screen_name(reply_text(proposal, "proposal", "?")));
 }
@@ -331,7 +341,8 @@ const struct command command_topic_end = {
     .name = "topic end",
     .arguments = "MEMBER_DIR NAME",
     .help = "Vote to end a topic",
-    .more = "Once a quorum has, its list is gone and its reports no longer count. The log keeps them.",
+    .more =
+        "Once a quorum has, its list is gone and its reports no longer count. The log keeps them. A calibrated jury's tables and ballots can't be fetched any more, so save them first.",
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

@@ -369,6 +369,7 @@ static enum status submit_in_round(struct request *request, struct replica_time 
     bool skips_second = topic_is_series(terms) || (topic_is_calibrated(terms) && request->may_be_partial);
     if (before == DEDUP_SAME || (is_second && skips_second)) {
         s->duplicates++;
+        s->different += before == DEDUP_DIFFERENT && topic_is_jury(terms);
         if (before == DEDUP_UNKNOWN) return STATUS_OK;
         carry_repeated(request, place.seq);
         note_place(s, place);
@@ -777,6 +778,7 @@ static void answer_list(struct request *request, enum ack ack) {
     text_format(&text, ", \"seq\": %" PRIu64 ", \"index\": %" PRIu32, s->seq, s->index);
     text_format(&text, ", \"first_seq\": %" PRIu64 ", \"first_index\": %" PRIu32, s->first_seq, s->first_index);
     if (s->late > 0) text_format(&text, ", \"late\": %" PRIu64, s->late);
+    if (s->different > 0) text_format(&text, ", \"different\": %" PRIu64, s->different);
     put_ack(&text, ack);
     if (s->asked.bytes > 0) {
         text_put_text(&text, ", \"questions\": [");

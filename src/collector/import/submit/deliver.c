@@ -135,6 +135,7 @@ void deliver_count(struct delivery *delivery, const struct reply *reply, size_t 
     delivery->late += late > 0 && late == json_array_size(refusals) ? (uint64_t)refused : late;
     delivery->skipped += (uint64_t)reply_whole(reply->json, "late");
     delivery->duplicates += (uint64_t)reply_whole(reply->json, "duplicates");
+    delivery->different += (uint64_t)reply_whole(reply->json, "different");
     delivery->enough =
         delivery->enough && evidence_ack_reached(reply_text(reply->json, "ack", "local"), delivery->ack);
     deliver_step(delivery, bytes);
@@ -191,17 +192,23 @@ static void deliver_print_cases(const struct delivery *delivery) {
     if (late > 0) (void)printf(", %" PRIu64 " too late", late);
     if (lost > 0) (void)printf(", %" PRIu64 " refused", lost);
     (void)putchar('\n');
+    if (delivery->different > 0)
+        importer_note(delivery->importer,
+                      "warning: ballots that differ from this member's earlier ones: %" PRIu64
+                      ". The earlier ones count, since a ballot can't be changed",
+                      delivery->different);
     if (lost > 0) importer_note(delivery->importer, "%s", delivery->why);
 }
 
 enum status deliver_report(const struct delivery *delivery, const struct tally *tally) {
     if (delivery->importer->is_json)
-        tally_print_json(tally, delivery->importer,
-                         json_pack("{s:I, s:I, s:I, s:I, s:s, s:b, s:O*}", "accepted", (json_int_t)delivery->accepted,
-                                   "refused", (json_int_t)delivery->refused, "duplicates",
-                                   (json_int_t)delivery->duplicates, "retracted", (json_int_t)delivery->retracted,
-                                   "ack", delivery->ack, "reached", delivery->enough, "calibration",
-                                   delivery->calibration));
+        tally_print_json(
+            tally, delivery->importer,
+            json_pack("{s:I, s:I, s:I, s:I, s:s, s:b, s:o*, s:O*}", "accepted", (json_int_t)delivery->accepted,
+                      "refused", (json_int_t)delivery->refused, "duplicates", (json_int_t)delivery->duplicates,
+                      "retracted", (json_int_t)delivery->retracted, "ack", delivery->ack, "reached", delivery->enough,
+                      "different", delivery->different > 0 ? json_integer((json_int_t)delivery->different) : NULL,
+                      "calibration", delivery->calibration));
     else
         (delivery->calibration != NULL ? deliver_print_cases : deliver_print)(delivery);
     if (!delivery->enough && !delivery->importer->is_json)
