@@ -1,4 +1,4 @@
-import_deps = [reader_dep, arrays_dep, publish_dep, belief_dep, fit_dep, client_dep, sqlite]
+import_deps = [reader_dep, arrays_dep, library_dep, publish_dep, belief_dep, fit_dep, client_dep, sqlite]
 import_lib = static_library('import',
   'allowed.c', 'allowed_ranges.c', 'allowed_typed.c', 'convert.c', 'importer.c', 'input.c', 'pipe.c', 'secrets.c',
   'feed/feed_events.c', 'feed/feed_list.c', 'feed/feed_misp.c', 'feed/feed_pace.c', 'feed/feed_run.c', 'feed/feed_server.c',
