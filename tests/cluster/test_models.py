@@ -366,7 +366,7 @@ def mistakes_are_told_in_time(group: Cluster) -> None:
         assert run("import", member, models.file("today.csv", 0, new), *options, "--strict") == f"300 cases: {result}\n"
     run("import", member, "wrong.csv", *options, says="differ from this member's earlier ones")
     assert json.loads(run("import", member, "wrong.csv", *options, "--json", says="unlike"))["different"] > 200
-    advice = run("topic", "end", member, "wary").partition("save it first: credimus ")[2].partition("\n")[0]
+    advice = run("topic", "end", member, "each").partition("save it first: credimus ")[2].partition("\n")[0]
     run(*advice.replace("MEMBER_DIR", str(member)).split())
     assert "no sealed case added" in run("verify", "FILE", "--genesis", group.genesis)
 
