@@ -65,7 +65,10 @@ def _logarithms(method: str, scores: Any) -> Any:
 
 def _names_classes(model: Any) -> bool:
     """Such a model's error is about its parameters, and numbers for labels would give them another meaning."""
-    return any(name.endswith("class_weight") and isinstance(it, dict) for name, it in model.get_params().items())
+    return any(
+        (name.endswith("class_weight") and isinstance(it, dict)) or (name.endswith("pos_label") and it is not None)
+        for name, it in model.get_params().items()
+    )
 
 
 def _core(model: Any) -> Any:

@@ -5,6 +5,7 @@ So all that users pass is taken apart here, by one list of what is accepted. Wha
 
 import ctypes
 import sys
+import warnings
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, ValuesView
 from contextlib import suppress
 from enum import Enum, EnumMeta
@@ -20,6 +21,7 @@ class Labelled(NamedTuple):
     labels: list[Any] | None = None
     are_numbered: bool = False
     are_default: bool = False
+    are_fields: bool = False  # of NumPy's records, which go by position if none of their names fits
 
 
 def is_a(thing: object, module: str, name: str) -> bool:
@@ -40,7 +42,9 @@ def columns_of(thing: Any) -> Labelled | None:
     """The places of a frame's columns, with their labels. None for anything else."""
     if fields := fields_of(thing):
         places = list(range(len(fields)))
-        return Labelled(places, None if fields == [f"f{j}" for j in places] else fields)
+        if fields == [f"f{j}" for j in places]:
+            return Labelled(places)
+        return Labelled(places, fields, are_fields=hasattr(thing, "dtype"))
     if not (is_a(thing, "pandas", "DataFrame") or is_a(thing, "polars", "DataFrame")):
         return None
     labels, places = list(thing.columns), list(range(len(thing.columns)))
@@ -129,6 +133,9 @@ class Names:
 
     def apply_to(self, row: Labelled) -> bool:
         """Whether the row is read by its labels. Mere numbering counts only where these names are those numbers."""
+        if row.are_fields and row.labels and all(self.find(label) is None for label in row.labels):
+            warnings.warn(f"the fields {some(row.labels)} are taken for {some(self.texts)}, by position", stacklevel=1)
+            return False
         return row.labels is not None and not (row.are_numbered and None in map(self.find, row.labels))
 
     def arrange(self, thing: object, place: str) -> list[Any]:

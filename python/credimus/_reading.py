@@ -4,7 +4,7 @@ import math
 import re
 import sys
 from array import array
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Sequence
 from numbers import Real
 from typing import Any, Literal, get_args
 
@@ -18,6 +18,7 @@ Scale = Literal["probabilities", "percentages", "logarithms", "logits"]
 _MARKS = r"(?:log[ _]?)?(?:probabilit(?:y|ies)|probas?|probs?|p)|logits?|scores?|conf(?:idence)?|pred"
 _MARKED = re.compile(rf"\.?(?:{_MARKS})(?:[ _.:]|(?=[\d(]))\(?(.+?)\)?|(.+)[ _.](?:{_MARKS})", re.IGNORECASE)
 _AFFIRMED = {("0", "1"), ("0.0", "1.0"), ("-1", "1"), ("-1.0", "1.0"), ("false", "true"), ("no", "yes")}
+_RANGES = dict(zip(get_args(Scale), [(0, 1), (0, 100), (-math.inf, 0), (-math.inf, math.inf)], strict=True))
 _SHARES_SLACK = 0.021  # for base rates that were rounded
 
 
@@ -58,6 +59,8 @@ class Reading:
         own = None if columns is None else listed(columns, "columns")
         self._names, self._form = names, _form(output, confidence)
         if confidence is None and is_lone(output, names, scale):
+            if logarithms and scale is None:
+                raise ValueError('scores has one column; give scale="logarithms" or "logits" instead of logarithms=')
             self._settle_lone(output, own, scale)
         else:
             self._settle_columns(output, own, logarithms if scale is None else scale.startswith("log"))
@@ -78,6 +81,8 @@ class Reading:
 
     def _settle_lone(self, output: Output, own: list[Any] | None, scale: Scale | None) -> None:
         texts, names = self._names.texts, _Headings(self._names.texts)
+        if all(map(math.isnan, numbers := _lone_numbers(output))):
+            raise ValueError("scores is one column without numbers; give labels as a list or a Series, not as a table")
         if len(texts) != 2:
             raise ValueError(f"scores has one number for {len(texts)} classes; give a column for each hypothesis")
         pair = sorted(texts, key=str.lower)
@@ -86,7 +91,7 @@ class Reading:
             choices = " or ".join(f"columns={[text]}" for text in texts)
             raise ValueError(f"scores has one column, which could be for either class; say which, with {choices}")
         owner = texts.index(pair[1]) if owner is None else owner
-        if scale is None and any(it < 0 or it > 1 for it in _lone_numbers(output)):
+        if scale is None and any(it < 0 or it > 1 for it in numbers):
             raise ValueError(f"scores has one column of no probabilities; give scale= as {some(get_args(Scale)[1:])}")
         self._columns, self._lone_scale = _Headings([texts[1 - owner], texts[owner]]), scale or "probabilities"
         self._form, self._logarithms = "one number for two classes", scale == "logits"
@@ -101,6 +106,9 @@ class Reading:
         if self._lone_scale and confidence is None and _has_one_number(output):
             if _named(output, self._columns) == 0:
                 raise ValueError(f"the known scores were for {self._columns.texts[1]!r}, but these are {output.name!r}")
+            (least, most), numbers = _RANGES[self._lone_scale], _lone_numbers(output)
+            if SAMPLE_ROWS <= len(numbers) < 2 * sum(it < least or it > most for it in numbers):
+                raise ValueError(f"the known scores were {self._lone_scale}, but most of these can't be")
             return
         if form != self._form and (output.header or not all(map(is_missing, output.cases))):
             raise ValueError(f"the known cases had {self._form}, but these have {form}")
@@ -126,7 +134,7 @@ def _form(output: Output, confidence: object) -> str:
     return "scores" if output.header else "bare labels" if confidence is None else "labels with a confidence"
 
 
-def classes_of(header: Labelled | None, truths: Iterable[object], columns: object) -> Names:
+def classes_of(header: Labelled | None, truths: Sequence[object], columns: object) -> Names:
     """For a model whose user names none."""
     known = sorted(set(map(text_of, truths)))
     if not header or len(header.entries) < 2:
@@ -135,7 +143,9 @@ def classes_of(header: Labelled | None, truths: Iterable[object], columns: objec
         return hypotheses_of(columns)
     labels = list(map(text_of, header.labels or header.entries))
     are_marked = all(unmarked(label) != label and label not in known for label in labels)
-    return hypotheses_of(list(map(unmarked, labels)) if are_marked else labels)
+    names = hypotheses_of(list(map(unmarked, labels)) if are_marked else labels)
+    are_strange = header.are_fields and known and all(names.find(it) is None for it in truths)
+    return hypotheses_of(header.entries) if are_strange else names
 
 
 def _columns(header: Labelled | None, names: Names, own: list[Any] | None) -> Names:
@@ -163,8 +173,9 @@ def is_lone(output: Output, names: Names, scale: Scale | None) -> bool:
 
 
 def _named(output: Output, names: Names) -> int | None:
-    """pandas calls a nameless column 0, so only text counts."""
-    return names.find(output.name) if isinstance(output.name, str) else None
+    """pandas calls a nameless column 0, and the next 1, so such numbers don't count."""
+    is_place = not isinstance(output.name, str) and text_of(output.name).isdigit()
+    return None if output.name is None or is_place else names.find(output.name)
 
 
 def _lone_numbers(output: Output) -> list[float]:

@@ -127,6 +127,9 @@ class _Draw:
         fates, answers, odds = zeros("B", rows), zeros("b", rows), zeros("I", rows)
         verdicts = _library.Ballots(address(answers), address(odds))
         call(library.credimus_spot_decide, self._draw, address(truths), terms, address(fates), verdicts, report)
+        if terms.is_by_class and report.rarest_tested < (needed := terms.one_in - 1):
+            found = f"{report.rarest_tested} of class {votes.classes.texts[report.rarest]!r}"
+            warnings.warn(f"the sample's second half has {found}, and it takes {needed} to rule it out", stacklevel=3)
         weighed = (Weighed(it.weight, it.votes, it.right) for it in report.members)
         decided, unsure, unbacked, *_ = report.rows
         ballots = array("H", self._draw.ballots[: 2 * rows])
@@ -143,7 +146,10 @@ def _in_order(truth: object, drawn: list[str]) -> list[Any]:
         if len(given.entries) != len(drawn):
             raise ValueError(f"truth has {len(given.entries)} answers, but the sample has {len(drawn)} cases")
         return given.entries
-    by_subject = dict(zip(map(text_of, given.labels), given.entries, strict=True))
+    by_subject, wanted = dict[str, Any](), set(drawn)
+    for subject, answer in zip(map(text_of, given.labels), given.entries, strict=True):
+        if subject in wanted and text_of(by_subject.setdefault(subject, answer)) != text_of(answer):
+            raise ValueError(f"truth has two different answers for {subject!r}")
     if not isinstance(truth, Mapping) and (lacking := [subject for subject in drawn if subject not in by_subject]):
         raise ValueError(f"the index of truth lacks the subjects {some(lacking)}; to go by position, use to_numpy()")
     return list(map(by_subject.get, drawn))

@@ -1,6 +1,8 @@
 """A spot check has no known cases by which to read each model's output. This reads all members' side by side."""
 
+import math
 import re
+import warnings
 from array import array
 from collections import Counter
 from collections.abc import Mapping
@@ -9,7 +11,7 @@ from itertools import accumulate
 from typing import Any
 
 from . import _library
-from ._arrays import address, is_missing
+from ._arrays import address, is_missing, number
 from ._calibration import Ballots
 from ._combine import answers_among, subjects_of
 from ._guesses import Guesses, Output, side_by_side
@@ -26,7 +28,7 @@ from ._labels import (
     some,
     text_of,
 )
-from ._library import MEMBERS_MAX
+from ._library import HYPOTHESES_MAX, MEMBERS_MAX, UNREADABLE
 from ._reading import Reading, Scale, classes_of, is_lone
 
 _Dialect = tuple[bool | None, Scale | None, object]  # the last arguments of a `Reading`
@@ -44,18 +46,23 @@ def _by_member(models: Any, place: str) -> dict[str, Any]:
 def _split(frame: Any) -> dict[str, Any]:
     """A frame has a column of labels for each member, or columns of scores named MEMBER:CLASS.
 
-    An empty label abstains, as it does in a file.
+    An empty label abstains, as it does in a file. Words are labels, also under a heading like llama3:8b.
     """
     names, members = fields_of(frame) or list(frame.columns), dict[str, Any]()
     if strays := [name for name in names if text_of(name).lower() in ("subject", "id", "truth")]:
         raise ValueError(f"models has the columns {some(strays)}, which are no members; leave them out")
     for name in names:
         member, _, answer = text_of(name).partition(":")
-        if answer:
+        if answer and not _has_words(frame[name]):
             members.setdefault(member, {})[answer] = frame[name]
         else:
-            members[member] = [None if is_missing(it) else it for it in listed(frame[name], member)]
+            members[text_of(name)] = [None if is_missing(it) or it == "" else it for it in listed(frame[name], member)]
     return members
+
+
+def _has_words(column: object) -> bool:
+    cells = (it for it in listed(column, "models") if not is_missing(it))
+    return isinstance(first := next(cells, None), str) and all(math.isnan(number(it)) for it in (first, *cells))
 
 
 def _is_bare_score(output: Output | Ballots) -> bool:
@@ -84,6 +91,9 @@ def _classes(outputs: list[Output | Ballots], scale: Scale | None) -> list[str]:
     found, places = [*named, *sorted(texts - set(named))], [str(j) for j in range(width)]
     if places and not set(found) <= set(places):
         raise ValueError("some scores have columns without labels; give their order as hypotheses=")
+    meanings = [it.strip().lower() if math.isnan(number(it)) else number(it) for it in found[: HYPOTHESES_MAX + 1]]
+    if alike := [it for it, meaning in zip(found, meanings, strict=False) if meanings.count(meaning) > 1]:
+        raise ValueError(f"the members name {some(alike)}; spell each class in one way, or give hypotheses=")
     return places or found
 
 
@@ -118,6 +128,8 @@ class Votes:
                 self.members[name] = _guesses(output, self.classes, sure.get(name), dialect)
             except ValueError as why:
                 raise ValueError(f"member {name!r}: {why}") from None
+            if all(answer == UNREADABLE for answer in self.members[name].answers):
+                warnings.warn(f"member {name!r}: no case can be read; scores and sureness are numbers", stacklevel=3)
 
     def _name_cases(self, outputs: dict[str, Output | Ballots], index: object, subjects: object) -> None:
         extents = [

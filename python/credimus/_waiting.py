@@ -1,7 +1,9 @@
 """A service that waits for a verdict must get its thread back, also from a member that is down or silent."""
 
+import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import Future, wait
 from http import HTTPStatus
 from typing import TypeVar
 
@@ -9,6 +11,7 @@ from ._connection import Connection
 from ._errors import Refused, Unreachable
 
 PAUSE_SECONDS_FIRST, PAUSE_SECONDS_MAX = 0.02, 1
+GRACE_SECONDS = 1  # for a look that is under way when the time is up
 
 Awaited = TypeVar("Awaited")
 
@@ -22,7 +25,7 @@ def await_answer(connection: Connection, timeout: float, look: Callable[[Connect
     end, pause = time.monotonic() + timeout, PAUSE_SECONDS_FIRST
     while True:
         try:
-            return look(connection.until(end))
+            return _look_until(connection, end, look)
         except (NotYet, Unreachable, Refused) as why:
             if isinstance(why, Refused) and not _passes(why):
                 raise
@@ -30,6 +33,22 @@ def await_answer(connection: Connection, timeout: float, look: Callable[[Connect
                 raise TimeoutError(f"no verdict within {timeout:g} s: {why}") from None
         time.sleep(min(pause, left))
         pause = min(1.25 * pause, PAUSE_SECONDS_MAX)
+
+
+def _look_until(connection: Connection, end: float, look: Callable[[Connection], Awaited]) -> Awaited:
+    """A socket's timeout covers neither the lookup of a name nor an answer that trickles, so a thread does this."""
+    found: Future[Awaited] = Future()
+
+    def work() -> None:
+        try:
+            found.set_result(look(connection.until(end)))
+        except Exception as why:
+            found.set_exception(why)
+
+    threading.Thread(target=work, daemon=True).start()
+    if not wait([found], min(max(end - time.monotonic(), 0) + GRACE_SECONDS, threading.TIMEOUT_MAX)).done:
+        raise Unreachable(f"{connection.url} answers too slowly")
+    return found.result()
 
 
 def _passes(refusal: Refused) -> bool:

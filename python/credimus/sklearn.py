@@ -33,6 +33,9 @@ from ._pool import Pool
 
 __all__ = ["ConsensusClassifier", "verdict_scorer"]
 
+# An estimator may be called like these parameters, as in 0.6.0. The bare name then stands for the estimator.
+_SHARED_NAMES = {"weights", "hold_out", "base_rates"}
+
 
 class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  # type: ignore[misc]
     """A calibrated jury of classifiers, in the place of a `VotingClassifier`.
@@ -206,7 +209,8 @@ class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  
         named = self._named()
         if not named or len(named) < len(self.estimators) or not all(isinstance(name, str) for name in named):
             raise ValueError("estimators is a list of (name, classifier), each with another name")
-        if taken := [name for name in named if "__" in name or name in self.get_params(deep=False)]:
+        reserved = self.get_params(deep=False).keys() - _SHARED_NAMES
+        if taken := [name for name in named if "__" in name or name in reserved]:
             raise ValueError(f"an estimator can't be called {taken[0]!r}, which would be taken for a parameter")
         return {name: model for name, model in named.items() if model != "drop"}
 

@@ -140,6 +140,16 @@ class OneJudgement(unittest.TestCase):
         self.assertEqual(SpotCheck([table, records]).draw(9, seed=1), SpotCheck([frame] * 2).draw(9, seed=1))
         self.assertEqual(decide(np.rec.fromrecords([(9, 0)], names="dog,cat"), PETS[:2]).outcome, "dog")
 
+    def test_records_that_name_no_class_go_by_position_with_a_warning(self) -> None:
+        (frame, *_), truth = tables_of(Input(set()))
+        wanted = Calibration(frame[:300], truth).ballots(frame).odds
+        records = np.rec.fromarrays(frame.to_numpy().T, names="x,y,z")
+        for answers, classes in (truth, PETS), (list(map(PETS.index, truth)), None):
+            with self.assertWarnsRegex(UserWarning, "by position"):
+                self.assertEqual(Calibration(records[:300], answers, classes).ballots(records).odds, wanted)
+        records.dtype.names = "dog", "y", "z"
+        self.assertRaisesRegex(ValueError, "has 'y', 'z'", Calibration, records[:300], truth, PETS)
+
     def test_one_column_is_never_given_to_a_class_by_guessing(self) -> None:
         (frame, *_), truth = tables_of(Input(set(), (150, 150)))
         wanted, dog = Calibration(frame[:300], truth).ballots(frame), frame.dog.to_numpy()
@@ -151,6 +161,9 @@ class OneJudgement(unittest.TestCase):
             self.assertEqual(list(calibration.ballots([0.0, 1, None]).answers), [0, 1, -2])
         self.assertRaisesRegex(ValueError, "could be for either class", Calibration, dog[:300], truth)
         self.assertRaisesRegex(ValueError, "give scale=", Calibration, 100 * frame.dog[:300], truth)
+        self.assertRaisesRegex(ValueError, "give scale=", Calibration, frame.dog[:300], truth, logarithms=True)
+        self.assertRaisesRegex(ValueError, "were probabilities", calibration.ballots, 100 * dog)
+        self.assertEqual(Calibration(frame.cat[:300].rename(False), truth == "dog").right, calibration.right)
         percent = Calibration(100 * frame.dog[:300], truth, scale="percentages")
         self.assertEqual(percent.ballots([0.9])[0].vote, "cat")
         self.assertRaisesRegex(ValueError, "were for 'dog'", percent.ballots, frame.cat)

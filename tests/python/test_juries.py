@@ -2,6 +2,7 @@
 
 import socket
 import subprocess
+import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
@@ -84,6 +85,9 @@ class Juries(unittest.TestCase):
             self.assertRaises(TimeoutError, silent.gate, "door", 1, cluster.genesis, timeout=0.1)
             with follow([silent], cluster.genesis, timeout=0.1) as updates:
                 self.assertRaises(TimeoutError, next, updates)
+        with patch("credimus._connection.Connection._read", lambda *_: trickled.wait()):
+            self.addCleanup((trickled := threading.Event()).set)
+            self.assertRaisesRegex(TimeoutError, "no verdict within", gate, 1, timeout=0.1)
 
     def test_cases_and_tables_meet_requirements_or_are_refused(self) -> None:
         adopt("mail", np.array([False, True]))

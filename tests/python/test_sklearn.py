@@ -112,6 +112,14 @@ class Consensus(unittest.TestCase):
             self.assertGreater(np.mean(jury.predict(X) == truth[0]), 0.5)
         self.assertRaisesRegex(ValueError, "sample_weight has the shape", jury.fit, X, truth, sample_weight=[1, 2])
 
+    def test_labels_are_not_renumbered_under_a_positive_label(self) -> None:
+        model = FixedThresholdClassifier(XGBClassifier(n_estimators=2, n_jobs=1), threshold=0.1, pos_label=1)
+        self.assertRaisesRegex(ValueError, "classes", ConsensusClassifier([("xgb", model)]).fit, X, 1 + numbers % 2)
+
+    def test_an_estimator_may_be_called_like_a_newer_parameter(self) -> None:
+        jury = clone(ConsensusClassifier([("base_rates", GaussianNB())])).set_params(base_rates__var_smoothing=0.1)
+        self.assertEqual(jury.fit(X, y).named_estimators_.base_rates.var_smoothing, 0.1)
+
     def test_copies_of_a_person_are_held_out_together(self) -> None:
         people = np.tile(np.arange(500), 8)
         jury = ConsensusClassifier([("by heart", KNeighborsClassifier(1))], random_state=0)

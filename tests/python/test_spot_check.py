@@ -113,10 +113,23 @@ class Alone(unittest.TestCase):
             (lambda: SpotCheck(SCORES, subjects=TRUTH), "twice"),
             (lambda: SpotCheck([SCORES[0], ANSWERS]), "give their order"),
             (lambda: SpotCheck(pd.DataFrame({"a": ANSWERS, "truth": ANSWERS})), "no members"),
+            (lambda: SpotCheck([ANSWERS, np.char.upper(ANSWERS)]), "spell each class in one way"),
+            (lambda: SpotCheck([pd.DataFrame(SCORES[0], columns=[0.0, 1.0, 2.0]), TRUTH]), "spell each class"),
+            (lambda: SpotCheck([pd.DataFrame({"label": ["yes", "no"]})], ["no", "yes"]), "without numbers"),
+            (lambda: check.decide(sample, pd.Series([*truth, *truth[::-1]], sample.cases * 2)), "two different"),
         ]:
             self.assertRaisesRegex(ValueError, cause, mistake)
         with self.assertWarnsRegex(UserWarning, "did you mean 'dog'"):
             check.decide(sample, ["dogg", *truth[1:]])
+        with self.assertWarnsRegex(UserWarning, "member '0': no case can be read"):
+            SpotCheck([PETS], sureness=[["high"] * len(PETS)])
+        with self.assertWarnsRegex(UserWarning, "has 0 of class 'owl'"):
+            SpotCheck([ANSWERS, ["owl", *ANSWERS[1:]]]).run(500, ANSWERS.take, by_class=True)
+
+    def test_labels_may_be_empty_and_stand_under_a_colon(self) -> None:
+        frame = pd.DataFrame({"llama3:8b": ANSWERS, "llama3:70b": ["", *ANSWERS[1:]]})
+        found = SpotCheck(frame).run(100, ANSWERS.take)
+        self.assertEqual((list(found.members), set(found.hypotheses)), (list(frame), set(PETS)))
 
     def test_the_weights_are_the_likeliest(self) -> None:
         for _, scores, truth in predictions.tables(chance):
