@@ -5,16 +5,15 @@
 #include "require.h"
 
 static void fuzz_sample_take(const struct sample_sheet *sheet, bool has_answers) {
-    static struct importer importer;
+    struct importer importer = {0};
     const struct credimus_votes votes = {.subjects = "a0107=1", .offsets = (const uint64_t[]){0, 1, 5, 7}};
     const struct credimus_draw draw = {.stamp.size = 3, .sample = (const uint32_t[]){0, 1, 2}};
     json_t *hypotheses = json_pack("[ss]", "yes", "no");
     struct checked checked;
-    struct blame blame = {0};
     for (uint32_t i = 0; i < sheet->count; i++) require(has_answers || sheet->rows[i].truth.bytes == 0);
     checked_begin(&importer, hypotheses, &votes, &draw, &checked);
-    require(checked_take_sheet(&checked, sheet, &blame) == STATUS_OK ? sheet->count == draw.stamp.size
-                                                                     : blame.text[0] != '\0');
+    require(checked_take_sheet(&checked, sheet, "sample") == STATUS_OK ? sheet->count == draw.stamp.size
+                                                                       : importer.error.text[0] != '\0');
     checked_free(&checked);
     json_decref(hypotheses);
 }

@@ -206,8 +206,26 @@ class SpotCheck(unittest.TestCase):
         self.write("m3.csv", [[*head, "model"], *([f"x{row[0]}", *row[1:], "a"] for row in rows)])
         report = json.loads(self.call(f"{line} --json"))
         self.assertEqual((report["cases"], report["left_out"], len(report["members"])), (300, 300, 4))
+        self.assertEqual(sorted(it["member"] for it in report["members"]), self.files)
         self.write("m3.csv", [[*head, "model"], *([*row, name] for row in rows for name in "bc")])
         self.refuses(line, "m3.csv holds more than one model")
+
+    def test_the_draw_warns_of_what_would_waste_the_checking(self) -> None:
+        rows, line = [["id", "label"], *self.truth.items()], "--draw 200 --by-class -o verdicts.csv"
+        self.files = [self.write(f"{name}.csv", rows) for name in "abc"]
+        self.assertNotRegex(self.call(line), "ever answer|only one member|row 1|-o verdicts.csv")
+        self.write("c.csv", [*rows, ["mine", "owl"]])
+        self.assertRegex(self.call(line), 'only one member names: 1.*\n.*1 of 3 members ever answer "owl"')
+        self.assertNotIn("ever answer", self.call(f"{line} --hypotheses cat,dog,fox --map owl=skip"))
+        self.files = [self.write("bare.csv", (row[1:] for row in self.read("m0.csv")))]
+        self.assertIn('"row 1" is the first case', self.call(line))
+
+    def test_a_missing_subject_is_named_in_full(self) -> None:
+        self.lay_out(4, [f"{'写真/' * 50}x{i}" for i in range(200)])
+        head, lost, *rows = self.filled()
+        self.refuses(f"--sample {self.write('s.csv', [head, *rows])}", f'"{lost[0]}" is missing')
+        self.write("s.csv", [head, ["\x1b[2J", *lost[1:]], *rows])
+        self.refuses("--sample s.csv", '"?[2J" was not drawn')
 
     def test_a_crowd_with_64_classes_fits_one_screen(self) -> None:
         classes, chance = [f"breed{j}" for j in range(64)], random.Random(1)

@@ -211,7 +211,7 @@ static enum status spot_draw(struct spot_job *job) {
     if (status == STATUS_CONFLICT)
         return importer_fail(
             importer, status,
-            "the ballots have changed since %s was drawn, or it is of other files. Give the same files as for the draw, with the same options for reading them",
+            "the ballots have changed since %s was drawn, or it is of other files. Give the same files as for the draw, in the same order, with the same options for reading them",
             job->sample.name);
     if (status == STATUS_TOO_MANY && job->draw->cases < job->votes.rows)
         return importer_fail(
@@ -245,13 +245,11 @@ static enum status spot_load_answers(struct spot_job *job) {
     struct importer *importer = &job->run.importer;
     const char *place = option_text(job->run.invocation, SPOT_ANSWERS, NULL);
     struct input answers;
-    struct blame blame;
     checked_begin(importer, job->predictions.hypotheses, &job->votes, job->draw, &job->checked);
-    enum status status = job->sheet.count > 0 ? checked_take_sheet(&job->checked, &job->sheet, &blame) : STATUS_OK;
-    if (status != STATUS_OK) return input_refuse(importer, job->sample.name, status, &blame, "");
+    if (job->sheet.count > 0) TRY(checked_take_sheet(&job->checked, &job->sheet, job->sample.name));
     if (place == NULL) return STATUS_OK;
     TRY(input_load(importer, place, &answers));
-    status = checked_take_file(&job->checked, &answers, &job->predictions.rules_met);
+    const enum status status = checked_take_file(&job->checked, &answers, &job->predictions.rules_met);
     input_free(&answers);
     return status == STATUS_OK ? input_check_rules(importer, job->predictions.rules_met) : status;
 }

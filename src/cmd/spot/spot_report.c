@@ -68,6 +68,34 @@ uint32_t spot_warn_of_answers(struct spot_job *job) {
 
 /* The draw. */
 
+/* With one witness, a member's own subjects are cases. Unless it is alone, the ids may not match, or it may pad the table. */
+static void spot_warn_of_lone_cases(struct spot_job *job) {
+    size_t lone = 0;
+    if (job->draw->stamp.witnesses > 1 || job->votes.members_count == 1) return;
+    for (size_t at = 0; at < job->votes.rows; at++) lone += job->draw->ballots[at] == 1;
+    if (lone > 0)
+        spot_say(
+            job->warnings,
+            "cases that only one member names: %zu. The bound counts them too, unless you draw with --witnesses 2. Check that all files have the same ids",
+            lone);
+}
+
+/* By class, one member's stray word is a class that no sample can rule out. */
+static void spot_warn_of_stray_classes(struct spot_job *job) {
+    const struct credimus_votes *votes = &job->votes;
+    for (uint32_t c = 0, named = 0; c < votes->classes_count && named < SPOT_NAMED_MAX; c++) {
+        uint32_t voters = 0;
+        for (uint32_t m = 0; m < votes->members_count; m++)
+            voters += memchr(votes->members[m].answers, (int)c, votes->rows) != NULL;
+        if (2 * voters > votes->members_count || (voters > 1 && voters >= job->draw->stamp.witnesses)) continue;
+        named++;
+        spot_say(
+            job->warnings,
+            "%u of %u members ever answer \"%s\". If it is never true, --by-class decides nothing: draw with the real classes as --hypotheses, and --map WORD=skip",
+            voters, votes->members_count, job->classes[c]);
+    }
+}
+
 static json_t *spot_report_begin(struct spot_job *job) {
     const struct credimus_draw *draw = job->draw;
     const size_t left_out = job->votes.rows - draw->cases;
@@ -77,6 +105,8 @@ static json_t *spot_report_begin(struct spot_job *job) {
         spot_say(job->warnings,
                  "subjects that are left out, since fewer than %u members name them (--witnesses): %zu",
                  draw->stamp.witnesses, left_out);
+    spot_warn_of_lone_cases(job);
+    if (job->terms.is_by_class) spot_warn_of_stray_classes(job);
     if (option_given(job->run.invocation, SPOT_SEED))
         spot_say(job->warnings,
                  "--seed is only for repeating a draw. If a member could guess it before voting, the bound is void");
@@ -112,7 +142,8 @@ static json_t *spot_next_command(const struct spot_job *job) {
             spot_put_word(&line, specs[option].name, invocation->values[option]);
     }
     spot_put_word(&line, "sample", invocation->values[SPOT_OUTPUT]);
-    text_format(&line, " --one-in %u -o verdicts.csv", job->terms.one_in);
+    text_format(&line, " --one-in %u -o %s", job->terms.one_in,
+                strstr(invocation->values[SPOT_OUTPUT], "verdicts.csv") != NULL ? "decided.csv" : "verdicts.csv");
     json_t *command = json_stringn(line.data, line.bytes);
     text_free(&line);
     return command;
@@ -122,6 +153,9 @@ json_t *spot_report_draw(struct spot_job *job) {
     const struct credimus_draw *draw = job->draw;
     const uint32_t confidence = job->terms.confidence > 0 ? job->terms.confidence : 95;
     json_t *report = spot_report_begin(job);
+    if (slice_equal(lottery_subject(&job->votes, 0), slice_of_text("row 1")))
+        spot_say(job->warnings,
+                 "\"row 1\" is the first case. Under a heading, a spreadsheet shows that as its row 2");
     if (job->terms.is_by_class)
         spot_say(
             job->warnings,
@@ -182,6 +216,15 @@ static json_t *spot_find_reasons(const struct spot_job *job) {
     return reasons;
 }
 
+/* A member with a file of its own goes by that, since inside it could take another's name. A URL may hold a secret. */
+static json_t *spot_name_member(const struct spot_job *job, uint32_t m) {
+    const struct invocation *invocation = job->run.invocation;
+    if (invocation->arguments_count == 1 || invocation->arguments_count != job->votes.members_count)
+        return json_incref(job->predictions.names[m]);
+    return options_is_url(invocation->arguments[m]) ? json_sprintf("file %u", m + 1)
+                                                    : command_json_text(invocation->arguments[m]);
+}
+
 /* The heaviest first. */
 static json_t *spot_list_members(const struct spot_job *job) {
     const struct credimus_spot_member *all = job->report.members;
@@ -190,7 +233,7 @@ static json_t *spot_list_members(const struct spot_job *job) {
         size_t place = 0;
         for (uint32_t before = 0; before < m; before++) place += all[before].weight >= all[m].weight;
         MUST(json_array_insert_new(members, place,
-                                   json_pack("{s:O, s:f, s:i, s:i}", "member", job->predictions.names[m], "weight",
+                                   json_pack("{s:o, s:f, s:i, s:i}", "member", spot_name_member(job, m), "weight",
                                              all[m].weight, "votes", (int)all[m].votes, "right", (int)all[m].right)));
     }
     return members;

@@ -16,8 +16,10 @@ enum { SAMPLE_SUBJECT, SAMPLE_TRUTH, SAMPLE_DRAW, SAMPLE_COLUMNS };
 static const struct sheet_column sample_columns[SAMPLE_COLUMNS] = {{{"subject"}}, {{"truth"}}, {{"draw"}}};
 
 enum { SAMPLE_SHOWN_BYTES = 80, SAMPLE_HEAD_BYTES = 65536 };
-#define SAMPLE_SHOWN(text)                                                                                           \
-    (int)num_min_size((text).bytes, SAMPLE_SHOWN_BYTES), (text).bytes > 0 ? (const char *)(text).data : ""
+#define SAMPLE_CUT(text, most)                                                                                       \
+    (int)num_min_size((text).bytes, most), (text).bytes > 0 ? (const char *)(text).data : ""
+#define SAMPLE_SHOWN(text) SAMPLE_CUT(text, SAMPLE_SHOWN_BYTES)
+#define SAMPLE_WHOLE(text) SAMPLE_CUT(text, SUBJECT_BYTES_MAX)
 
 /* The file. */
 
@@ -173,8 +175,9 @@ static uint32_t checked_find_class(const struct checked *checked, struct slice w
     return word.bytes > 0 ? vote_find(checked->hypotheses, vote_map(guide, column, word), affirmed) : PLAIN_NO_VOTE;
 }
 
+/* A missing row can be put back only by its whole subject, in its own letters, for which a `blame` has no room. */
 static enum status checked_take_rows(struct checked *checked, const struct sample_sheet *sheet, bool *is_there,
-                                     struct blame *ret_blame) {
+                                     const char *name) {
     const struct sample_row *stray = NULL;
     const struct dictionary_entry *entry;
     for (const struct sample_row *row = sheet->rows; row < sheet->rows + sheet->count; row++) {
@@ -182,35 +185,39 @@ static enum status checked_take_rows(struct checked *checked, const struct sampl
         if (entry == NULL && stray == NULL) stray = row;
         if (entry == NULL) continue;
         if (is_there[entry->value])
-            return blame_line(ret_blame, row->line, STATUS_DUPLICATE, "\"%.*s\" has a second row; keep one",
-                              SAMPLE_SHOWN(row->subject));
+            return importer_fail(checked->importer, STATUS_DUPLICATE,
+                                 "%s:%" PRIu64 ": \"%.*s\" has a second row; keep one", name, row->line,
+                                 SAMPLE_WHOLE(row->subject));
         is_there[entry->value] = true;
         const struct prediction answer = {row->line, dictionary_text(entry),
                                           .truth = checked_find_class(checked, row->truth),
                                           .written_truth = row->truth};
-        TRY(checked_take(checked, &answer, NULL, ret_blame));
+        struct blame unused;
+        MUST(checked_take(checked, &answer, NULL, &unused));
     }
     entry = dictionary_next(&checked->subjects, NULL);
     while (entry != NULL && is_there[entry->value]) entry = dictionary_next(&checked->subjects, entry);
     if (stray != NULL && entry != NULL)
-        return blame_line(
-            ret_blame, stray->line, STATUS_CONFLICT,
-            "\"%.*s\" was not drawn, and \"%.*s\" is missing. No case may stand in for another; if a spreadsheet has rewritten the subject, put it back",
-            SAMPLE_SHOWN(stray->subject), SAMPLE_SHOWN(dictionary_text(entry)));
+        return importer_fail(
+            checked->importer, STATUS_CONFLICT,
+            "%s:%" PRIu64
+            ": \"%.*s\" was not drawn, and \"%.*s\" is missing. No case may stand in for another; if a spreadsheet has rewritten the subject, put it back",
+            name, stray->line, SAMPLE_WHOLE(stray->subject), SAMPLE_WHOLE(dictionary_text(entry)));
     if (stray != NULL)
-        return blame_line(ret_blame, stray->line, STATUS_CONFLICT, "\"%.*s\" was not drawn; remove the added row",
-                          SAMPLE_SHOWN(stray->subject));
+        return importer_fail(checked->importer, STATUS_CONFLICT,
+                             "%s:%" PRIu64 ": \"%.*s\" was not drawn; remove the added row", name, stray->line,
+                             SAMPLE_WHOLE(stray->subject));
     if (entry == NULL) return STATUS_OK;
-    return blame_line(
-        ret_blame, 0, STATUS_MISSING,
-        "it has %u of the %zu drawn rows, and \"%.*s\" is missing. Keep every row, even if its truth stays empty",
-        sheet->count, checked->subjects.count, SAMPLE_SHOWN(dictionary_text(entry)));
+    return importer_fail(
+        checked->importer, STATUS_MISSING,
+        "%s: it has %u of the %zu drawn rows, and \"%.*s\" is missing. Keep every row, even if its truth stays empty",
+        name, sheet->count, checked->subjects.count, SAMPLE_WHOLE(dictionary_text(entry)));
 }
 
-enum status checked_take_sheet(struct checked *checked, const struct sample_sheet *sheet, struct blame *ret_blame) {
+enum status checked_take_sheet(struct checked *checked, const struct sample_sheet *sheet, const char *name) {
     bool *is_there = calloc(checked->subjects.count, sizeof *is_there);
     CHECK(is_there != NULL);
-    enum status status = checked_take_rows(checked, sheet, is_there, ret_blame);
+    enum status status = checked_take_rows(checked, sheet, is_there, name);
     free(is_there);
     return status;
 }

@@ -35,9 +35,8 @@ struct checked {
 
 void checked_begin(struct importer *importer, const json_t *hypotheses, const struct credimus_votes *votes,
                    const struct credimus_draw *draw, struct checked *ret_checked);
-/* Refuses a sheet unless it has each drawn case once, and no other. */
-enum status checked_take_sheet(struct checked *checked, const struct sample_sheet *sheet,
-                               struct blame *ret_blame) MUST_USE;
+/* Refuses a sheet unless it has each drawn case once, and no other. It comes before any file of answers. */
+enum status checked_take_sheet(struct checked *checked, const struct sample_sheet *sheet, const char *name) MUST_USE;
 /* Any file of known answers, of which only the drawn cases count. Adds the guide's columns that it has to `rules_met`. */
 enum status checked_take_file(struct checked *checked, struct input *input, uint64_t *rules_met);
 /* Also for all zeros. */
