@@ -88,7 +88,8 @@ def _classes(outputs: list[Output | Ballots], scale: Scale | None) -> list[str]:
             width = max(width, len(output.header.entries))
     # pandas turns whole numbers into floats in a column that has a gap.
     texts = {text_of(int(it) if isinstance(it, float) and it.is_integer() else it) for it in labels}
-    found, places = [*named, *sorted(texts - set(named))], [str(j) for j in range(width)]
+    others = sorted(texts - set(named), key=lambda it: (int(it) if it.isdecimal() else -1, it))
+    found, places = [*named, *others], [str(j) for j in range(width)]
     if places and not set(found) <= set(places):
         raise ValueError("some scores have columns without labels; give their order as hypotheses=")
     meanings = [it.strip().lower() if math.isnan(number(it)) else number(it) for it in found[: HYPOTHESES_MAX + 1]]

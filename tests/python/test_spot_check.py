@@ -126,6 +126,9 @@ class Alone(unittest.TestCase):
         with self.assertWarnsRegex(UserWarning, "has 0 of class 'owl'"):
             SpotCheck([ANSWERS, ["owl", *ANSWERS[1:]]]).run(500, ANSWERS.take, by_class=True)
 
+    def test_numbered_classes_keep_their_places(self) -> None:
+        self.assertEqual(SpotCheck([np.arange(12)]).hypotheses, tuple(map(str, range(12))))
+
     def test_labels_may_be_empty_and_stand_under_a_colon(self) -> None:
         frame = pd.DataFrame({"llama3:8b": ANSWERS, "llama3:70b": ["", *ANSWERS[1:]]})
         found = SpotCheck(frame).run(100, ANSWERS.take)
