@@ -80,7 +80,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all quick check check-all check-rest optimised release-check servers third-party upgrades analyzer asan-cluster detectors jails power interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb apt-repository container-test deploy-test install clean help
+.PHONY: all quick check check-all check-rest optimised release-check servers third-party upgrades analyzer asan-cluster detectors jails power interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb wheel wheel-test apt-repository container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -313,6 +313,14 @@ deb: ## build Debian packages in build-deb/ and check them with lintian
 	$(ENSURE) deb
 	@scripts/deb $(BUILD)-deb
 
+wheel: ## build a wheel in build-wheel/ with the Python module, the program and their libraries
+	$(ENSURE) wheel
+	@JOBS=$(JOBS) scripts/wheel $(BUILD)-wheel
+
+wheel-test: wheel ## install it in new roots of SUITES that have only Python, and run the manual's examples (minutes; needs root)
+	$(ENSURE) roots
+	@tests/packaging/try-wheel $(BUILD)-wheel/credimus-*.whl $(SUITES)
+
 apt-repository: ## build for Debian 12 and 13 on amd64 and arm64, and add that to a signed repository (KEY=ID or FILE; needs root or sudo)
 	$(ENSURE) publish
 	@DEPS=$(DEPS) scripts/apt-repository $(BUILD)-apt "$(REPOSITORY)" "$(SUITES)" "$(ARCHITECTURES)" $(KEY)
@@ -334,7 +342,7 @@ install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.loc
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-quick $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
 	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint $(BUILD)-arm64 $(BUILD)-container $(BUILD)-deploy \
-	    $(BUILD)-release-check $(BUILD)-apt $(SERVERS)
+	    $(BUILD)-release-check $(BUILD)-apt $(BUILD)-wheel $(SERVERS)
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)

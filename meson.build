@@ -44,7 +44,8 @@ fs = import('fs')
 
 sodium = dependency('libsodium', version: '>=1.0.18')
 libcrypto = dependency('libcrypto', version: '>=3.0')
-if get_option('python')
+library_only = get_option('python') and not get_option('wheel')
+if library_only
   # pip builds libcredimus and nothing else, so it needs none of the libraries below.
   subdir('src')
   subdir('python')
@@ -65,7 +66,7 @@ libzip = dependency('libzip', version: '>=1.7')
 psl = dependency('libpsl')
 seccomp = dependency('libseccomp', version: '>=2.5')
 mnl = dependency('libmnl', version: '>=1.0.4')
-cmocka = dependency('cmocka', required: get_option('tests'))
+cmocka = dependency('cmocka', required: get_option('tests') and not get_option('python'))
 if cmocka.found() and (quick or get_option('optimization') in ['2', '3'])
   # The tests' own lines take longer to optimise than to run.
   cmocka = declare_dependency(dependencies: cmocka, compile_args: quick ? '-Og' : '-O1')
@@ -74,9 +75,17 @@ threads = dependency('threads')
 
 # The floors, from the ground up (docs/ARCHITECTURE.md). A room declares <room>_dep.
 subdir('src')
+program_dir = get_option('bindir')
+if get_option('python')
+  subdir('python')
+  program_dir = python_installation.get_install_dir() / 'credimus' / 'bin'
+endif
 # Declared here so that it lands at the top of the build folder.
 credimus = executable('credimus', cmd_sources, include_directories: source_root, dependencies: [cmd_dep],
-  c_args: version_argument, install: true)
+  c_args: version_argument, install: true, install_dir: program_dir)
+if get_option('python')
+  subdir_done()
+endif
 subdir('packaging')
 if get_option('tests')
   subdir('tests')

@@ -3,3 +3,9 @@ python_installation = import('python').find_installation(pure: false)
 install_subdir('credimus', install_dir: python_installation.get_install_dir(), exclude_directories: '__pycache__')
 shared_library('credimus', kwargs: libcredimus_recipe,
   install: true, install_dir: python_installation.get_install_dir() / 'credimus')
+
+if get_option('wheel')
+  install_data('launcher.py', rename: 'credimus', install_dir: get_option('bindir'))
+  # In a wheel, datadir stands for the prefix.
+  install_subdir('../examples', install_dir: get_option('datadir') / 'share' / 'doc' / 'credimus')
+endif

@@ -18,7 +18,7 @@ rooms = []
 foreach wing, plan : wings
   wing_includes = include_directories([wing] + plan['sees'] + ['../include'])
   foreach room : plan['rooms']
-    if room in library_rooms or not get_option('python')
+    if room in library_rooms or not library_only
       rooms += room
       subdir(wing / room)
     endif
@@ -27,7 +27,7 @@ endforeach
 
 # The commands join the wings, and the tests see all that they do.
 source_root = include_directories(['.', '../include'] + ['common', 'verify', 'core', 'collector', 'host', 'member', 'testing'])
-if not get_option('python')
+if not library_only
   rooms += 'cmd'
   subdir('cmd')
 endif

@@ -6,6 +6,7 @@ import subprocess
 
 BLOCKS = re.compile(r"```(?:sh|python)\n(.*?)```\n(?:\n```text\n(.*?)```\n)?", re.S)
 MARK = "@@ end of a block @@"
+WAITING = re.compile(r"^credimus [a-z ]+: waiting for .*\n", re.MULTILINE)  # only a slow machine prints these
 # What differs from run to run, and what stands for it in the comparison.
 VARIES = [
     (re.compile(r"\t"), "  "),

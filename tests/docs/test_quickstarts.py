@@ -41,7 +41,6 @@ TUTORIALS = [["README.md", "docs/trust/defences.md"], ["docs/use/lists.md", "doc
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md", "docs/clients/models.md"]]
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
-WAITING = re.compile(r"^credimus [a-z ]+: waiting for .*\n", re.MULTILINE)  # only a slow machine prints these
 # Between two blocks a user takes longer than the members take to tell one another: until those that answer have one height.
 SETTLE = """settling=0
 while [ $settling -lt 50 ] && [ "$(for port in {ports}; do curl -s -m 0.3 http://127.0.0.1:$port/v1/status |
@@ -110,7 +109,7 @@ def run_page(blocks, folder):
     finally:
         end_members(work)
     assert len(said) == len(blocks) + 1, f"the shell ended with {done.returncode} after {len(said) - 1} blocks:\n{done.stdout}"
-    return [as_printed(WAITING.sub("", text), base) for text in said[:-1]]
+    return [as_printed(pages.WAITING.sub("", text), base) for text in said[:-1]]
 
 def blocks_of(page: pathlib.Path) -> list[tuple[str, str]]:
     """A row of a table of defences has a command, and then words that it prints."""

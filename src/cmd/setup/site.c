@@ -66,6 +66,14 @@ static bool site_is_container(const struct invocation *invocation) {
     return is_own;
 }
 
+/* A wheel has the program inside the Python module. */
+static int site_refuse_wheel(const struct site *site) {
+    if (!site_has(site_installed("_library.py").text)) return COMMAND_DONE;
+    return site_refuse(
+        site, STATUS_NOT_ALLOWED,
+        "this credimus came from pip, which installs no services; install the Debian package, which `make deb` builds, and run /usr/bin/credimus");
+}
+
 static int site_take_root(struct site *site) {
     const char *given = option_text(site->invocation, SITE_OPTION_ROOT, NULL);
     site->is_container = given == NULL && site_is_container(site->invocation);
@@ -98,6 +106,7 @@ void site_empty(const char *folder) { (void)nftw(folder, site_clear_entry, 4, FT
 int site_run(const struct invocation *invocation, int (*step)(struct site *site, void *work), size_t work_bytes) {
     struct site site = {.invocation = invocation,
                         .is_brief = isatty(STDOUT_FILENO) == 1 && !option_given(invocation, SITE_OPTION_VERBOSE)};
+    STEP(site_refuse_wheel(&site));
     STEP(site_take_root(&site));
     (void)umask(022);
     (void)setvbuf(stdout, NULL, _IOLBF, 0);
@@ -139,10 +148,11 @@ struct site_path site_scratch(const struct site *site, const char *name) {
 }
 
 struct site_path site_installed(const char *below) {
-    char prefix[CONFIG_PATH_BYTES / 4] = "";
+    char prefix[CONFIG_PATH_BYTES / 2] = "";
     struct site_path path;
     ssize_t bytes = readlink("/proc/self/exe", prefix, sizeof prefix - 1);
-    char *end = bytes > 0 ? strstr(prefix, "/bin/credimus") : NULL;
+    char *end = NULL;
+    for (char *at = prefix; bytes > 0 && (at = strstr(at, "/bin/credimus")) != NULL; at++) end = at;
     if (end != NULL) *end = '\0';
     (void)snprintf(path.text, sizeof path.text, "%s/%s", end != NULL ? prefix : "/usr", below);
     return path;
