@@ -31,6 +31,7 @@
 #include "publish/indicator.h"
 #include "subject/pattern.h"
 #include "text/array.h"
+#include "text/stream.h"
 #include "wire/certificate.h"
 
 enum {
@@ -419,13 +420,14 @@ static bool export_put_stix(struct export *export, const json_t *belief) {
 
 /* main reports a failure of the standard output. */
 static int export_flush(struct export *export) {
-    MUST(fflush(export->out));
+    MUST(fclose(export->out));
     struct slice piece = slice_of(export->piece, export->piece_bytes);
     export->bytes += piece.bytes;
-    rewind(export->out);
-    if (export->output.path != NULL) return output_put(&export->output, piece);
-    (void)fwrite(piece.data, 1, piece.bytes, stdout);
-    return COMMAND_DONE;
+    int code = export->output.path != NULL ? output_put(&export->output, piece) : COMMAND_DONE;
+    if (export->output.path == NULL) (void)fwrite(piece.data, 1, piece.bytes, stdout);
+    free(export->piece);
+    export->out = stream_open(&export->piece, &export->piece_bytes);
+    return code;
 }
 
 /* Each step can change the belief, and so whether it is wanted. */
@@ -522,8 +524,7 @@ static int export_write(struct export *export) {
 
 static int export_deliver(struct export *export) {
     export->output = output_of(export->invocation, option_text(export->invocation, OPTION_OUTPUT, NULL));
-    export->out = open_memstream(&export->piece, &export->piece_bytes);
-    CHECK(export->out != NULL);
+    export->out = stream_open(&export->piece, &export->piece_bytes);
     int code = output_end(&export->output, export_write(export));
     MUST(fclose(export->out));
     free(export->piece);

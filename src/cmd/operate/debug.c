@@ -30,6 +30,7 @@
 #include "home/owner.h"
 #include "ledger/check.h"
 #include "recovery/tar.h"
+#include "text/stream.h"
 
 enum { OPTION_OUTPUT, OPTION_LOG };
 
@@ -74,8 +75,7 @@ struct debug_page {
 
 static void page_begin(struct debug_page *page) {
     *page = (struct debug_page){0};
-    page->out = open_memstream(&page->text, &page->bytes);
-    CHECK(page->out != NULL);
+    page->out = stream_open(&page->text, &page->bytes);
 }
 
 static void page_add(struct bundle *bundle, const char *name, struct debug_page *page) {

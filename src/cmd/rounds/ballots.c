@@ -8,6 +8,7 @@
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
 #include "publish/case_table.h"
+#include "text/stream.h"
 #include "wire/docket.h"
 
 struct ballots_run {
@@ -33,8 +34,7 @@ static void ballots_put_row(FILE *out, const char *subject, const json_t *ballot
 static int ballots_write(struct ballots_run *run, const json_t *cases) {
     char *text = NULL;
     size_t bytes = 0;
-    FILE *out = run->output.path != NULL ? open_memstream(&text, &bytes) : stdout;
-    CHECK(out != NULL);
+    FILE *out = run->output.path != NULL ? stream_open(&text, &bytes) : stdout;
     if (run->position[0] == '\0') (void)fputs("subject,member,vote,odds\n", out);
     for (size_t i = 0; i < json_array_size(cases); i++, run->cases++) {
         const json_t *one = json_array_get(cases, i), *ballots = json_object_get(one, "ballots");

@@ -20,6 +20,7 @@
 #include "lab/stations.h"
 #include "lab/sweep.h"
 #include "lab/verdicts.h"
+#include "text/stream.h"
 
 enum {
     OPTION_ATTACK,
@@ -186,8 +187,7 @@ static int lab_write_file(const struct invocation *invocation, uint32_t option, 
     char *text = NULL;
     size_t bytes = 0;
     if (!option_given(invocation, option)) return COMMAND_DONE;
-    FILE *out = open_memstream(&text, &bytes);
-    CHECK(out != NULL);
+    FILE *out = stream_open(&text, &bytes);
     if (results->verdicts != NULL)
         verdicts_print_csv(out, results->verdicts);
     else

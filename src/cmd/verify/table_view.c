@@ -10,6 +10,7 @@
 #include "cmd/verify/signers.h"
 #include "codec/rfc3339.h"
 #include "publish/case_table.h"
+#include "text/stream.h"
 
 static uint64_t table_view_count(const struct verified_table *table) {
     return table->until.number - table->after.number;
@@ -97,8 +98,7 @@ void table_view_print(const struct verify_result *result, bool is_json) {
 int table_view_write(const struct invocation *invocation, const struct verify_result *result, const char *path) {
     char *text = NULL;
     size_t bytes = 0;
-    FILE *out = path != NULL ? open_memstream(&text, &bytes) : stdout;
-    CHECK(out != NULL);
+    FILE *out = path != NULL ? stream_open(&text, &bytes) : stdout;
     case_table_put_header(out);
     for (struct slice rest = result->table.rows; rest.bytes > 0;) {
         const struct case_row row = table_view_take_row(result, &rest);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "text/stream.h"
 
 static void allowlist_pack_networks(FILE *out, const struct prefixes *networks, uint8_t kind) {
     for (size_t i = 0; i < networks->count; i++) {
@@ -15,8 +16,7 @@ static void allowlist_pack_networks(FILE *out, const struct prefixes *networks, 
 
 char *allowlist_pack(const struct allowlist *list, size_t *ret_bytes) {
     char *packed;
-    FILE *out = open_memstream(&packed, ret_bytes);
-    CHECK(out != NULL);
+    FILE *out = stream_open(&packed, ret_bytes);
     for (int reach = 0; reach < ALLOW_REACHES; reach++)
         for (size_t i = 0; i < list->texts[reach].count; i++)
             (void)fprintf(out, "%c%c%s%c", reach, list->texts[reach].at[i].marks, list->texts[reach].at[i].text,

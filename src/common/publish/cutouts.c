@@ -2,6 +2,7 @@
 
 #include "publish/blocklist.h"
 #include "text/array.h"
+#include "text/stream.h"
 
 static bool cutouts_read(enum subject_kind kind, struct slice text, struct subject *ret_subject) {
     return subject_read(kind, text, ret_subject) && slice_equal(subject_text(ret_subject), text);
@@ -38,8 +39,7 @@ char *cutouts_pattern(const struct prefixes *holes, struct slice subject) {
     for (size_t i = prefixes_after(holes, &whole); i < holes->count && prefix_contains(&whole, &holes->at[i]); i++)
         prefixes_add(&rest.holes, holes->at[i]);
     blocklist_settle(&rest);
-    FILE *out = open_memstream(&pattern, &bytes);
-    CHECK(out != NULL);
+    FILE *out = stream_open(&pattern, &bytes);
     cutouts_put_parts(out, &rest);
     MUST(fclose(out));
     blocklist_free(&rest);

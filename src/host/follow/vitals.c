@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "follow/host_clock.h"
+#include "text/stream.h"
 
 /* The text. */
 
@@ -99,8 +100,7 @@ static void vitals_put_firewall(struct vitals_page *page, const struct outlets *
 char *vitals_text(const struct list_follower *follower, bool has_age, size_t *ret_bytes) {
     struct follower_part parts[FOLLOWER_PARTS_MAX];
     char *text = NULL;
-    struct vitals_page page = {open_memstream(&text, ret_bytes), follower->settings.topic, NULL};
-    CHECK(page.out != NULL);
+    struct vitals_page page = {stream_open(&text, ret_bytes), follower->settings.topic, NULL};
     vitals_put_list(&page, follower, has_age);
     if (follower->own != NULL) vitals_put_own(&page, follower->own, has_age);
     vitals_put_sources(&page, follower);
