@@ -45,6 +45,7 @@ class Case(NamedTuple):
             "flags": f"{own.randrange(2)},{own.randrange(2)}",
             "code": own.choices((0, 1, 2), (5, 4, 1))[0],
             "noise": own.random(),
+            "judges": ",".join(str(label ^ (own.random() < 0.08)) for _ in range(3)),
         }
 
 
@@ -173,6 +174,59 @@ class Outputs(unittest.TestCase):
                 table = obey(f"combine {write('t.csv', header, row)} ./t.csv {options}", refusals, choices)
                 self.assertEqual(sides(table), {c.id: c.p > 0.5 for c in KNOWN})
 
+    def test_judges_are_told_from_features(self) -> None:
+        for header, row, refusals, votes in [
+            ("a,b,c,score", "{judges},{noise}", 0, ["a", "b", "c"]),
+            ("a,b,c,confidence", "{judges},{sure}", 0, ["a", "b", "c"]),
+            ("rater1,rater2,score", "{flags},{noise}", 0, ["rater1", "rater2"]),
+            ("smoker,male,confidence", "{flags},{sure}", 1, ["smoker", "male"]),
+            ("is_fraud,smoker,male", "{truth},{flags}", 1, ["is_fraud"]),
+            ("is_fraud,ratio", "{truth},{noise}", 1, ["is_fraud"]),
+            ("svm,is_old,is_male", "{label},{flags}", 0, ["svm"]),
+        ]:
+            for options in ("", CALIBRATED):
+                with self.subTest(header, options=options):
+                    line = f"combine {write('t.csv', header + ',truth', row + ',{truth}')} ./t.csv {options}"
+                    told = (f" --column {'vote' if name in votes else 'ignore'}={name}" for name in header.split(","))
+                    self.assertEqual(obey(line, refusals), obey(line + "".join(told)))
+        Path("t.csv").write_text("id,a,b,probability\nx,1,1,0.9\ny,0,0,0.8\n")
+        self.assertIn('t.csv:3: a: "0" is passed over', run("combine t.csv ./t.csv --hypotheses pass,fail").stderr)
+
+    def test_without_known_answers_an_error_abstains(self) -> None:
+        for name, good, bad in (("error", 0, 1), ("valid", "true", "false")):
+            Path("t.csv").write_text(f"id,label,{name}\nx,fail,{good}\ny,pass,{bad}\n")
+            self.assertEqual(sides(obey("combine t.csv ./t.csv")), {"x": True})
+            Path("answers.csv").write_text("id,truth\nx,fail\ny,fail\n")
+            self.assertIn("may only mark it as wrong", run("fit t.csv ./t.csv --answers answers.csv").stderr)
+
+    def test_the_order_of_a_long_table_does_not_matter(self) -> None:
+        cases = draw("k", 4900)
+        for header, row in [
+            ("prediction,confidence,truth", "{name},{sure},{answer}"),
+            ("y_pred,y_prob,y_true", "{cut},{p},{truth}"),
+            ("y_pred,probability,y_true", "{label},{percent},{truth}"),
+            ("score,truth", "{p},{truth}"),
+        ]:
+            with self.subTest(header):
+                rising = sorted(cases, key=lambda c: c.p)
+                orders = (cases, rising, rising[::-1], sorted(cases, key=lambda c: abs(c.p - 0.5)))
+                first, *others = (sides(obey(f"combine {write('t.csv', header, row, o)} {CALIBRATED}")) for o in orders)
+                self.assertGreater(len(first), 1000)
+                self.assertTrue(all(other == first for other in others))
+
+    def test_a_spot_check_keeps_the_digits(self) -> None:
+        for header, row in [("y_pred,confidence", "{label},{sure}"), ("probability", "{p}"), ("y_prob", "{p}")]:
+            with self.subTest(header):
+                obey(f"spot-check {write('t.csv', header, row)} --draw 100 --seed 1 -o {header}.csv")
+                head, *rows = csv.reader(Path(f"{header}.csv").read_text("utf-8-sig").splitlines())
+                meant = {c.id: str(int(c.p > 0.5)) for c in KNOWN}
+                filled = [head, *([name, meant[name], stamp] for name, _, stamp in rows)]
+                Path("filled.csv").write_text("".join(",".join(cells) + "\n" for cells in filled))
+                table = csv.DictReader(obey(f"spot-check t.csv --sample filled.csv {CALIBRATED}").splitlines())
+                got = {(one["subject"], one["outcome"]) for one in table if one["outcome"]}
+                self.assertGreater(len(got), 50)
+                self.assertLessEqual(got, set(meant.items()))
+
     def check_quiet_days(self, read: Callable[[], str]) -> None:
         for header, row, quiet in [
             ("fraud", "{p}", (0.0, 1.0)),
@@ -268,7 +322,7 @@ class Outputs(unittest.TestCase):
             (b"__label__fraud 0.98\n__label__legit 1.00001\n", "fastText"),
         ]:
             Path("FILE").write_bytes(text)
-            for options in ("--kind jury" * text.startswith(b"id"), CALIBRATED):
+            for options in ("", "--kind jury", CALIBRATED):
                 with self.subTest(cause, options=options):
                     self.assertRegex(run(f"combine FILE {options}").stderr, cause)
         Path("IDS").write_text("a\nb\n")

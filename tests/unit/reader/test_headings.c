@@ -123,6 +123,7 @@ static bool headings_may_matter(struct slice name, enum headings_use use, enum h
         words_are(name, "subject|commit|item|item id|task|task id|sample id|test|test id|case|case id|observation"))
         return use != FOR_QUESTION;
     if (fill != WITH_NUMBERS && words_are(name, "timed out|abstain|exception")) return true;
+    if (fill == WITH_FLAGS && use <= FOR_JURY && words_are(name, "error|valid")) return true;
     if (fill == WITH_TEXT)
         return use <= IN_TODAY && words_are(name, "status|valid|is valid|error|error message|error type");
     return (use <= FOR_JURY && (kind == HEADING_PREDICTION || words_are(name, "vote|verdict"))) ||

@@ -251,6 +251,7 @@ static enum status predictions_read_all(struct importer *importer, const char *c
          bytes += inputs[loaded++].bytes)
         TRY(input_load(importer, places[loaded], &inputs[loaded]));
     for (size_t i = 0; i <= count; i++) texts[i] = slice_of(inputs[i].text, inputs[i].bytes);
+    importer->guide.keeps_digits = work->predictions->ignores_truth;
     work->has_new_classes = work->predictions->hypotheses == NULL;
     if (work->has_new_classes)
         work->predictions->hypotheses = upload_find_classes(texts, count + 1, &importer->guide);

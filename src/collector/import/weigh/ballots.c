@@ -120,6 +120,7 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
                                          .subject = ballots->subject,
                                          .predict = ballots_take,
                                          .context = &work,
+                                         .is_measured = has_answers,
                                          .wants_answers = work.is_answers,
                                          .shares_guide = count > 1,
                                          .is_alone = count == 1};

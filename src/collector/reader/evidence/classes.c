@@ -191,6 +191,8 @@ static void classes_gather_named(struct classes *classes, const struct survey *s
         if (is_truth || column->role == COLUMN_VOTE) classes_gather(column, words);
         classes->is_open |= column->role == COLUMN_PROBABILITY || column->role == COLUMN_LLR ||
                             column->role == COLUMN_LOGLIK || column->role == COLUMN_VOTE;
+        /* These count for the first hypothesis, which would be 0. */
+        classes->keeps_digits &= column->role != COLUMN_LLR && column->role != COLUMN_LOGLIK;
         classes->is_signed |= (is_truth || column->kind == HEADING_TRUTH) && column->negatives > 0;
     }
     if (survey_has_role(survey, COLUMN_VOTE)) return;
@@ -272,12 +274,21 @@ static json_t *classes_pair_of(const json_t *words) {
     return pair != NULL ? pair : json_pack("[ss+]", word.data, "not ", word.data);
 }
 
+static bool classes_are_digits(const struct classes *classes) {
+    for (uint32_t i = 0; i < json_array_size(classes->labelled); i++)
+        if (!scan_is(vote_hypothesis(classes->labelled, i), "0 1")) return false;
+    return json_array_size(classes->labelled) > 0 || classes->is_open ||
+           (classes->has_shares && json_array_size(classes->numbered) == 0);
+}
+
 /* Snorkel abstains with -1, and others with the 0 between 1 and -1. Unless the truth tells, reading refuses the -1. */
 json_t *classes_settle(struct classes *classes) {
     json_t *words = classes->labelled;
     uint32_t minus = vote_find_name(words, slice_of_text("-1")), zero = vote_find_name(words, slice_of_text("0"));
     if (minus != PLAIN_NO_VOTE && zero != PLAIN_NO_VOTE)
         MUST(json_array_remove(words, classes->is_signed ? zero : minus));
+    if (classes->keeps_digits && json_array_size(classes->headed) == 0 && classes_are_digits(classes))
+        classes_move(classes->headed, json_pack("[ss]", "0", "1"));
     if (classes->is_open && json_array_size(words) == 0) classes_add_word(words, slice_of_text("pass"));
     json_t *hypotheses =
         json_array_size(classes->headed) > 0 ? vote_sorted(classes->headed) : vote_hypotheses_of(words);

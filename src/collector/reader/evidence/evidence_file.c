@@ -462,7 +462,7 @@ static void evidence_survey_rest(struct evidence_file *file, struct slice text, 
     evidence_survey(file, text, is_json);
 }
 
-/* The first rows are enough for readings, for a question's own fields, and for a jury's table with scores for each class. */
+/* The first rows are enough for readings, for a question's own fields, and for a jury's table that leaves no doubt. */
 static bool evidence_needs_rest(const struct evidence_file *file) {
     const struct survey *survey = &file->survey;
     size_t scored = 0;
@@ -470,6 +470,8 @@ static bool evidence_needs_rest(const struct evidence_file *file) {
     if (file->reading->topic == NULL)
         return !survey_has_role(survey, COLUMN_LLR) && !survey_has_role(survey, COLUMN_LOGLIK) &&
                !survey_has_role(survey, COLUMN_VALUE);
+    if (file->is_table && file->reading->wants_scores && survey_is_conclusive(survey, file->terms.hypotheses))
+        return false;
     for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++) {
         if (column->filled == 0 && column->role == COLUMN_REMARK) return true;
         scored += column->fractions > 0 && vote_find_class(file->terms.hypotheses, file->reading->guide,
@@ -620,7 +622,10 @@ static bool evidence_guess_as(struct slice text, const struct guide *guide, enum
 
 static json_t *evidence_guess_classes(const struct slice *texts, size_t count, const struct guide *guide,
                                       bool is_sure) {
-    struct classes classes = {.headed = json_array(), .labelled = json_array(), .numbered = json_array()};
+    struct classes classes = {.headed = json_array(),
+                              .labelled = json_array(),
+                              .numbered = json_array(),
+                              .keeps_digits = guide != NULL && guide->keeps_digits};
     for (size_t i = 0; i < count; i++)
         if (texts[i].bytes > 0) (void)evidence_guess_as(texts[i], guide, EVIDENCE_VOTES, is_sure, &classes);
     return classes_settle(&classes);
@@ -629,6 +634,19 @@ static json_t *evidence_guess_classes(const struct slice *texts, size_t count, c
 json_t *upload_find_classes(const struct slice *texts, size_t count, const struct guide *guide) {
     json_t *classes = evidence_guess_classes(texts, count, guide, true);
     return classes != NULL ? classes : json_pack("[ss]", "pass", "fail");
+}
+
+bool upload_is_broken(struct slice text) {
+    struct blame unused;
+    if (text.bytes == 0 || sniff_format(text) != SNIFFED_TABLE) return false;
+    char *copy = malloc(text.bytes);
+    CHECK(copy != NULL);
+    struct sheet sheet;
+    (void)sheet_open_plain(memcpy(copy, text.data, text.bytes), text.bytes, &sheet);
+    enum status status = sheet_check_first_line(text, &unused);
+    while (status == STATUS_OK) status = csv_next(&sheet.csv, &sheet.record);
+    free(copy);
+    return status == STATUS_TOO_MANY || status == STATUS_TRUNCATED;
 }
 
 /* A value or a logger's format says more than a few columns of 0 and 1, and those say more than any other numbers. */

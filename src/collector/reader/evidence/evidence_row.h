@@ -29,6 +29,7 @@ enum layout_shape { LAYOUT_LABELS, LAYOUT_COLUMNS, LAYOUT_ONE_OF_TWO, LAYOUT_LIS
 
 /* What the columns of votes mean, beyond their roles (reader/evidence/layout.h). */
 struct vote_layout {
+    uint32_t digits[2][2];              /* what the labels 0 and 1 mean, by the class that a column affirms */
     uint32_t count;                     /* of the hypotheses; 0 if they are unknown */
     struct slice names[HYPOTHESES_MAX]; /* each with a NUL after it */
     enum layout_shape shape;

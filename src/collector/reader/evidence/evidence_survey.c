@@ -21,6 +21,7 @@ enum { SURVEY_WORDS_MAX = 4 * HYPOTHESES_MAX, GUESSED_CELLS = 64 };
 
 /* The count if it is new. Most rows have their columns in the same place. */
 static uint32_t survey_find(const struct survey *survey, struct column column, uint32_t place) {
+    if (place < survey->count && survey_is_same(survey->columns[place].column, column)) return place;
     for (uint32_t i = 0; i < survey->count; i++)
         if (survey_is_same(survey->columns[(place + i) % survey->count].column, column))
             return (place + i) % survey->count;
@@ -61,9 +62,16 @@ static bool survey_is_number(struct slice value) {
                                        decimal_parse(slice_of_text(number), 0, &unused) != STATUS_NOT_A_NUMBER);
 }
 
-static bool survey_add_score(struct survey_column *column, struct slice text) {
+/* NaN if it is no number. */
+static inline double survey_score_of(struct slice text) {
     double score;
-    if (!score_read(text, true, &score)) return false;
+    if (text.bytes == 0 || (int8_t)text.data[0] > '9') return (double)NAN;
+    if (text.bytes == 1 && (int8_t)text.data[0] >= '0') return text.data[0] - '0';
+    return score_read(text, true, &score) ? score : (double)NAN;
+}
+
+static inline void survey_add_score(struct survey_column *column, double score) {
+    if (isnan(score)) return;
     column->fractions += isinf(score) || score != floor(score);
     column->negatives += score < 0;
     column->positives += score > 0;
@@ -72,42 +80,41 @@ static bool survey_add_score(struct survey_column *column, struct slice text) {
     if (score > 0 && (column->above_zero <= 0 || score < column->above_zero)) column->above_zero = score;
     if (score < 1 && score > column->below_one) column->below_one = score;
     if (score < 100 && score > column->below_hundred) column->below_hundred = score;
-    return true;
 }
 
 static void survey_add_word(struct survey_column *column, struct slice word) {
-    struct dictionary_entry *entry;
     if (word.bytes == 0 || word.bytes > SUBJECT_BYTES_MAX) return;
-    if (dictionary_find(&column->words, word) == NULL &&
+    struct dictionary_entry *entry = (void *)(uintptr_t)dictionary_find(&column->words, word);
+    if (entry == NULL &&
         (column->words.count == SURVEY_WORDS_MAX || !utf8_valid(word) || memchr(word.data, '\0', word.bytes) != NULL))
         return;
-    dictionary_enter(&column->words, &word, 1, &entry);
+    if (entry == NULL) dictionary_enter(&column->words, &word, 1, &entry);
     entry->value++;
     column->counted++;
 }
 
 static bool survey_add_list(struct survey_column *column, struct slice value) {
     struct slice parts[HYPOTHESES_MAX];
-    if (column->kind == HEADING_OTHER && !words_occur(column->name, "label*|class*")) return false;
     uint32_t count = value.data[0] == '[' || memchr(value.data, ';', value.bytes) != NULL
                          ? score_split(value, HYPOTHESES_MAX, parts)
                          : 0;
     if (count < 2 || count > HYPOTHESES_MAX || column->role == COLUMN_VOTE) return false;
+    if (column->kind == HEADING_OTHER && !words_occur(column->name, "label*|class*")) return false;
     for (uint32_t i = 0; i < count; i++) {
-        (void)survey_add_score(column, parts[i]);
+        survey_add_score(column, survey_score_of(parts[i]));
         survey_add_word(column, parts[i]);
     }
     column->lists++;
     return true;
 }
 
-/* `value` is what the guide makes of that which is `written`. */
-static void survey_add_cell(struct survey_column *column, struct slice written, struct slice value) {
+/* `value` is what the guide makes of that which is `written`, and `score` is the latter as a number. */
+static void survey_add_cell(struct survey_column *column, struct slice written, double score, struct slice value) {
     uint64_t us;
     struct subject subject;
-    if (value.data != written.data && meaning_abstains(value)) return;
-    bool is_score = survey_add_score(column, written);
-    if (!is_score && meaning_abstains(value)) return;
+    const bool is_score = !isnan(score);
+    if (value.bytes == 0 || ((value.data != written.data || !is_score) && meaning_abstains(value))) return;
+    survey_add_score(column, score);
     column->scores += is_score;
     column->numbers +=
         (is_score && value.data == written.data) ||
@@ -150,17 +157,22 @@ static void survey_find_partners(struct survey *survey) {
     }
 }
 
-static void survey_add_pair(struct survey_column *column, struct slice label, struct slice number) {
+static void survey_add_pair(struct survey_column *column, struct slice label, double score) {
     const struct dictionary_entry *entry = NULL;
-    double score;
+    if (label.bytes == 0 || isnan(score)) return;
     for (struct survey_range *range = column->beside; range < column->beside + column->words.count; range++) {
         entry = dictionary_next(&column->words, entry);
-        if (!slice_equal(dictionary_text(entry), label) || number.bytes == 0 || !score_read(number, true, &score))
-            continue;
+        if (!slice_equal(dictionary_text(entry), label)) continue;
         if (range->count == 0 || score < range->least) range->least = score;
         if (range->count++ == 0 || score > range->most) range->most = score;
         range->sum += score;
     }
+}
+
+static void survey_add_early(struct survey_column *column, uint32_t r, struct slice value, double score) {
+    const int side = isnan(score) ? meaning_truth(value) : score > 0.5;
+    if (r < SURVEY_FIRSTS && !isnan(score)) column->firsts[r] = score;
+    if (side >= 0) column->sides[side][r / 64] |= UINT64_C(1) << r % 64;
 }
 
 void survey_add(struct survey *survey, const struct evidence_row *row, const struct guide *guide) {
@@ -168,28 +180,32 @@ void survey_add(struct survey *survey, const struct evidence_row *row, const str
     char joined[2 * WORDS_BYTES_MAX];
     struct slice time = slice_of_text("");
 
-    struct slice cells[CSV_FIELDS_MAX], words[CSV_FIELDS_MAX]; /* by the survey's columns */
+    struct slice words[CSV_FIELDS_MAX]; /* both by the survey's columns */
+    double scores[CSV_FIELDS_MAX];
     const uint32_t before = survey->count;
-    for (uint32_t i = 0; i < before; i++) cells[i] = words[i] = time;
+    for (uint32_t i = 0; i < before; i++) {
+        words[i] = time;
+        scores[i] = (double)NAN;
+    }
     survey->rows++;
     survey->form = record->form;
     for (uint32_t i = 0; i < record->count; i++) {
         struct survey_column *column = survey_enter(survey, row, i);
         struct slice written = scan_trim(record->values[i]), value = vote_map(guide, record->columns[i], written);
-        if (column != NULL && survey->rows <= SURVEY_FIRSTS)
-            (void)score_read(written, true, &column->firsts[survey->rows - 1]);
         if (row->roles[i] == COLUMN_TIME) time = cell_join(COLUMN_TIME, time, value, joined, sizeof joined);
         if (column == NULL) continue;
+        const double score = survey_score_of(written);
+        if (survey->rows <= SURVEY_ROWS) survey_add_early(column, survey->rows - 1, written, score);
         if (row->roles[i] != COLUMN_TIME || value.bytes == 1 || scan_before(value, SCAN_DIGITS).bytes == value.bytes)
-            survey_add_cell(column, written, value);
-        cells[column - survey->columns] = written;
+            survey_add_cell(column, written, score, value);
+        scores[column - survey->columns] = score;
         words[column - survey->columns] = value;
     }
     if (survey->count > before) survey_find_partners(survey);
     for (uint32_t i = 0; i < survey->count; i++) {
         struct survey_column *column = &survey->columns[i];
         if (column->partner != NULL && column->words.count <= 2)
-            survey_add_pair(column, words[i], cells[column->partner - survey->columns]);
+            survey_add_pair(column, words[i], scores[column->partner - survey->columns]);
     }
     if (time.bytes > 0 && (row->terms.kind != EVIDENCE_VOTES || survey->rows <= SURVEY_ROWS))
         survey_add_time(survey, time);
@@ -270,6 +286,23 @@ bool survey_has_flags(const struct survey_column *column) {
     return column->counted > 0;
 }
 
+double survey_agreement(const struct evidence_row *row, const uint32_t *columns, uint32_t count) {
+    double differing = 0, expected = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        for (uint32_t other = 0; other < i; other++) {
+            const struct survey_column *a = row->surveyed[columns[i]], *b = row->surveyed[columns[other]];
+            double n[4] = {0};
+            for (uint32_t k = 0; k < 4; k++)
+                for (uint32_t w = 0; w <= SURVEY_ROWS / 64; w++)
+                    n[k] += __builtin_popcountll(a->sides[k / 2][w] & b->sides[k % 2][w]);
+            differing += n[1] + n[2];
+            expected +=
+                ((n[0] + n[1]) * (n[1] + n[3]) + (n[2] + n[3]) * (n[0] + n[2])) / fmax(1, n[0] + n[1] + n[2] + n[3]);
+        }
+    }
+    return expected > 0 ? 1 - differing / expected : 1;
+}
+
 bool survey_has_hypotheses(const struct survey_column *column, const json_t *hypotheses) {
     uint32_t votes = 0;
     bool is_plain = false;
@@ -331,6 +364,35 @@ void survey_find_time(struct evidence_row *row) {
         if (row->roles[i] == COLUMN_REMARK && survey_is_time(row->surveyed[i]))
             row->has[row->roles[i] = COLUMN_TIME] = true;
     }
+}
+
+/* "1.0" may be a probability. */
+static bool survey_has_mixed_labels(const struct survey_column *column, const json_t *hypotheses) {
+    uint32_t common = 0;
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;)
+        common += entry->value >= SURVEY_TELLING_ROWS && !scan_has(dictionary_text(entry), ".");
+    return common > 1 && column->fractions == 0 && survey_spelling_of(column, hypotheses) != SPELLED_OTHERWISE;
+}
+
+bool survey_is_conclusive(const struct survey *survey, const json_t *hypotheses) {
+    const struct survey_column *label = NULL, *number = NULL;
+    for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count; column++) {
+        if (column->role == COLUMN_SUBJECT || column->role == COLUMN_TRUTH || column->role == COLUMN_IGNORE ||
+            (column->kind == HEADING_TRUTH && survey_has_mixed_labels(column, hypotheses)))
+            continue;
+        bool is_label =
+            column->role == COLUMN_VOTE || column->kind == HEADING_PREDICTION || column->kind == HEADING_LABEL;
+        bool is_number = column->kind == HEADING_SCORE ||
+                         vote_find_class(hypotheses, NULL, heading_of_class(column->name).word) != PLAIN_NO_VOTE;
+        if (label == NULL && is_label && survey_has_mixed_labels(column, hypotheses))
+            label = column;
+        else if (number == NULL && is_number && column->below_one > 0.5 &&
+                 column->large + column->negatives + column->lists == 0)
+            number = column;
+        else
+            return false;
+    }
+    return label != NULL || (number != NULL && !survey_may_be_confidence(number));
 }
 
 bool survey_has_role(const struct survey *survey, enum column_role role) {

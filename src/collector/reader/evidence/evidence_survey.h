@@ -26,6 +26,7 @@ struct survey_column {
     double firsts[SURVEY_FIRSTS];                     /* by row */
     double sum, above_zero, below_one, below_hundred; /* the nearest to each; 0 if there is none */
     bool was_low;                                     /* in the model's known cases, too low for a confidence */
+    uint64_t sides[2][SURVEY_ROWS / 64 + 1]; /* a bit for each of the first rows that is nearer to 0, and to 1 */
     /* If these are labels: the column with their score, and what that holds beside each of the first two. */
     const struct survey_column *partner;
     struct survey_range {
@@ -78,6 +79,8 @@ static inline bool survey_may_be_confidence(const struct survey_column *column) 
 bool survey_may_be_outcome(const struct survey_column *column);
 /* Whether it has only 0 and 1, or words for them. */
 bool survey_has_flags(const struct survey_column *column);
+/* Cohen's kappa over all pairs of these columns of 0 and 1, in the first rows: 0 by chance, and 1 if they never differ. */
+double survey_agreement(const struct evidence_row *row, const uint32_t *columns, uint32_t count);
 /* Whether it is full of hypotheses in words, whatever it is called. */
 bool survey_has_hypotheses(const struct survey_column *column, const json_t *hypotheses);
 /* The one of two classes that the partner of these labels is the probability of, wherever they were cut; else PLAIN_NO_VOTE. Unless
@@ -98,6 +101,9 @@ void survey_settle_order(const struct survey *survey, struct moment_style *style
 /* If a row of readings has no column that is called a time, takes the first that is full of them. */
 void survey_find_time(struct evidence_row *row);
 
+/* Whether further rows have nothing to add: the headings name one model's subject, label, probability and truth, or some of them,
+ * and the rows so far bear that out and are not sorted. */
+bool survey_is_conclusive(const struct survey *survey, const json_t *hypotheses);
 bool survey_has_role(const struct survey *survey, enum column_role role);
 /* Whether it has an id, a label or a class's column. A "subject" is not enough, since a table of reports has one too. */
 bool survey_has_ids(const struct survey *survey);

@@ -61,6 +61,10 @@ enum heading_kind heading_kind_of(struct slice name) {
     return name.bytes == 0 ? HEADING_INDEX : HEADING_OTHER;
 }
 
+bool heading_is_a_judges(struct slice name) {
+    return words_occur(scan_before(name, SCAN_DIGITS), "judge|grader|annotator|rater|reviewer|labeler|vote");
+}
+
 /* The words that call a column one of scores; empty if it has none. H2O writes "p1". */
 static struct slice heading_find_mark(struct slice name) {
     struct slice mark = words_find(name, HEADING_SCORES), letters = scan_before(name, SCAN_DIGITS);

@@ -23,6 +23,8 @@ enum heading_kind {
 };
 
 enum heading_kind heading_kind_of(struct slice name);
+/* Whether it is like "judge_a" or "rater2". */
+bool heading_is_a_judges(struct slice name);
 
 /* A heading taken for that of one class's scores. Texts are parts of it. */
 struct heading {

@@ -162,7 +162,8 @@ static uint32_t layout_affirmed(const struct evidence_row *row, const struct gui
                                                             i == row->layout.nameless || is_lone_model);
     bool names_other = i == row->layout.nameless && row->surveyed[i]->fractions > 0 &&
                        ((heading.is_marked && heading.word.bytes > 0) || scan_is(name, "0"));
-    bool is_doubtful = names_other || (!has_votes && usual == 1 && words_are(name, "probability")) ||
+    bool is_custom = guide != NULL && guide->keeps_digits && usual == 1 && scan_is(row->layout.names[1], "1");
+    bool is_doubtful = names_other || (!has_votes && usual == 1 && !is_custom && words_are(name, "probability")) ||
                        (named == PLAIN_NO_VOTE && row->record->form == NULL &&
                         layout_speaks_against(row->terms.hypotheses, name, usual));
     return told != PLAIN_NO_VOTE || is_doubtful ? told : usual;
@@ -173,6 +174,8 @@ static void layout_index(struct evidence_row *row, const struct guide *guide) {
     struct vote_layout *layout = &row->layout;
     bool has_votes = row->has[COLUMN_VOTE];
     memset(row->has, 0, sizeof row->has);
+    for (uint32_t k = 0; k < 4; k++)
+        layout->digits[k / 2][k % 2] = vote_find(row->terms.hypotheses, slice_of_text(k % 2 ? "1" : "0"), k / 2);
     for (unsigned role = 0; role < COLUMN_ROLES_COUNT; role++) layout->places[role] = LAYOUT_NONE;
     for (uint32_t i = 0; i < row->record->count; i++) {
         enum column_role role = row->roles[i];

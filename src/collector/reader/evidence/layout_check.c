@@ -63,6 +63,17 @@ static bool layout_passes_over(const struct evidence_row *row, uint32_t i) {
     return column->kind != HEADING_TRUTH;
 }
 
+/* Several columns of 0 and 1 may be judges, however few the rows. */
+static bool layout_may_have_judges(const struct evidence_row *row) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct survey_column *column = row->surveyed[i];
+        count += layout_is_open(row, i) && column->kind == HEADING_OTHER && survey_has_flags(column) &&
+                 (column->words.count > 1 || heading_is_a_judges(column->name));
+    }
+    return count > 1;
+}
+
 enum status layout_check(struct evidence_row *row, const struct upload_reading *reading, struct blame *ret_blame) {
     struct vote_layout *layout = &row->layout;
     const uint32_t lone = layout_lone_number(row);
@@ -71,12 +82,15 @@ enum status layout_check(struct evidence_row *row, const struct upload_reading *
     /* Beside the judge that was chosen, other judges may differ. */
     const bool is_chosen =
         layout->is_outspoken || guide_assigns(reading->guide, COLUMN_VOTE) || reading->wants_answers;
+    const bool may_have_judges = !is_chosen && reading->topic != NULL && layout_may_have_judges(row);
     for (uint32_t i = 0; i < row->record->count; i++) {
         const struct survey_column *column = row->surveyed[i];
         TRY(layout_check_side(row, reading, i, ret_blame));
         if (!layout_passes_over(row, i) || (is_chosen && !may_be_confidence)) continue;
         uint32_t named = may_be_confidence ? vote_named_in(row->terms.hypotheses, column->name) : PLAIN_NO_VOTE;
-        bool is_flag = may_be_confidence && (named != PLAIN_NO_VOTE || survey_may_be_outcome(column)) &&
+        bool is_flag = may_be_confidence &&
+                       (named != PLAIN_NO_VOTE || survey_may_be_outcome(column) ||
+                        (may_have_judges && column->kind == HEADING_OTHER)) &&
                        survey_has_flags(column);
         /* A pipe's first rows may all be "ok". */
         layout->is_watched[i] = is_flag || survey_has_hypotheses(column, row->terms.hypotheses) ||

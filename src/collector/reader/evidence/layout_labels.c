@@ -13,6 +13,10 @@
 #define LABELS_DOUBTFUL  (LABELS_OF(HEADING_LABEL) | LABELS_OF(HEADING_TARGET))
 #define LABELS_VOTING    (LABELS_PREDICTED | LABELS_DOUBTFUL | LABELS_OF(HEADING_OTHER))
 
+/* Of kappa, where Landis and Koch (1977) begin to call agreement fair, and moderate. */
+#define LABELS_FAIR     0.2
+#define LABELS_MODERATE 0.4
+
 struct labels_work {
     struct evidence_row *row;
     const struct upload_reading *reading;
@@ -145,13 +149,19 @@ static bool labels_follow_score(const struct survey_column *column) {
     return (meaning_truth(dictionary_text(dictionary_next(&column->words, NULL))) == 1 ? lead : -lead) > 1.0 / 3;
 }
 
-/* Several may be judges who share a confidence, or whose mean the score is. A single one may be the label. */
+/* Several are judges by their headings, by agreeing, or if the score is their mean. Two features may well agree, but a confidence
+ * needs some label. A single one may be that. */
 static bool labels_may_explain(const struct evidence_row *row, const uint32_t *columns, uint32_t count,
                                const struct survey_column *score, bool has_truth) {
     const struct survey_column *first = row->surveyed[columns[0]];
+    bool are_named = true, is_telling = first->filled >= SURVEY_TELLING_ROWS;
+    for (uint32_t i = 0; i < count; i++) are_named &= heading_is_a_judges(row->record->names[columns[i]]);
     if (count > 1)
-        return words_occur(score->name, "conf*|certainty") || labels_average_to(row, columns, count, score);
-    return !has_truth || survey_may_be_confidence(score) || first->filled < SURVEY_TELLING_ROWS ||
+        return are_named || labels_average_to(row, columns, count, score) ||
+               (words_occur(score->name, "conf*|certainty")
+                    ? !is_telling || survey_agreement(row, columns, count) >= LABELS_FAIR
+                    : is_telling && count > 2 && survey_agreement(row, columns, count) >= LABELS_MODERATE);
+    return !has_truth || survey_may_be_confidence(score) || !is_telling ||
            survey_owner_beside(first, row->terms.hypotheses, 0, false) != PLAIN_NO_VOTE;
 }
 
@@ -180,7 +190,13 @@ static enum status labels_drop_features(struct labels_work *labels) {
     bool are_judges = !labels->reading->wants_scores;
     for (uint32_t i = 0; i < count; i++) are_judges &= labels_follow_score(row->surveyed[features[i]]);
     if (are_judges) return STATUS_OK;
-    if (!labels->reading->wants_scores)
+    if (!has_votes && words_occur(row->record->names[scores.first], "conf*|certainty"))
+        return layout_refuse(
+            row, scores.first,
+            "stands beside columns of 0 and 1 that may be features; name the votes with --column vote=NAME, or if all are judges, add",
+            COLUMN_IGNORE, labels->blame);
+    if (!labels->reading->wants_scores ||
+        (!has_votes && count > 1 && survey_agreement(row, features, count) >= LABELS_FAIR))
         return layout_refuse(row, scores.first, "may be a model's score beside its features; if it is, add",
                              COLUMN_VOTE, labels->blame);
     while (count > 0) labels->kinds[features[--count]] = HEADING_ASIDE;
@@ -344,6 +360,28 @@ static void labels_take_last(struct labels_work *labels) {
     if (row->surveyed[found.first]->scores > 0) row->layout.nameless = found.first;
 }
 
+/* A flag such as "is_fraud" gives way to any other column. That is a mistake if it alone follows the known answers. */
+static enum status labels_check_flags(const struct labels_work *labels) {
+    const struct evidence_row *row = labels->row;
+    uint32_t truth = 0;
+    double best = 0;
+    while (truth < row->record->count && row->roles[truth] != COLUMN_TRUTH) truth++;
+    if (truth == row->record->count || !row->has[COLUMN_VOTE] || row->layout.is_outspoken ||
+        row->layout.has_precedent || !survey_has_flags(row->surveyed[truth]))
+        return STATUS_OK;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        if (row->roles[i] != COLUMN_VOTE) continue;
+        if (labels->kinds[i] != HEADING_OTHER || heading_is_a_judges(row->record->names[i])) return STATUS_OK;
+        best = fmax(best, survey_agreement(row, (uint32_t[]){i, truth}, 2));
+    }
+    for (uint32_t i = 0; i < row->record->count && best < LABELS_MODERATE; i++)
+        if (labels_are_in(labels, i, LABELS_OF(HEADING_FLAG)) &&
+            !words_occur(row->record->names[i], "correct|match|hit|wrong|misclassified|missed") &&
+            survey_agreement(row, (uint32_t[]){i, truth}, 2) >= best + LABELS_FAIR)
+            return layout_refuse(row, i, "may hold the votes; if it does, add", COLUMN_VOTE, labels->blame);
+    return STATUS_OK;
+}
+
 /* Returns the only column of votes, or LAYOUT_NONE. A heading such as "prediction" names no judge. */
 static uint32_t labels_name_judges(struct labels_work *labels) {
     struct evidence_row *row = labels->row;
@@ -380,6 +418,7 @@ enum status layout_find_labels(struct evidence_row *row, const struct upload_rea
     if (!is_told || reading->wants_scores) labels_take_truth(&labels);
     if (!is_told) TRY(labels_take_judges(&labels));
     if (!is_told && !row_has_belief(row)) labels_take_last(&labels);
+    if (!is_told) TRY(labels_check_flags(&labels));
     uint32_t vote = labels_name_judges(&labels);
     if (reading->wants_scores && !labels_have_scores(row) && !row->has[COLUMN_CONFIDENCE])
         labels_take_own_scores(row);

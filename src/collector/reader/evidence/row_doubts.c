@@ -60,7 +60,10 @@ static bool row_may_mark_mistake(const struct row_work *work, const struct cell 
     bool is_flag = meaning_truth(cell->value) >= 0 || scan_only(cell->value, SCAN_DIGITS);
     bool is_log =
         !reading->wants_scores && (row->layout.is_outspoken || (reading->topic == NULL && !row->has[COLUMN_VOTE]));
-    return is_flag ? may_be_known || !is_log : may_be_known && !is_log;
+    /* Only known answers show a mistake. But a "status" may be the label, and "is_valid" marks a validation set. */
+    bool is_failure = !reading->is_measured && !reading->wants_scores && !row->layout.lacks_label &&
+                      words_are(cell->column.name, "error|valid");
+    return is_flag ? may_be_known || !(is_log || is_failure) : may_be_known && !is_log;
 }
 
 enum status row_take_failure(struct row_work *work, uint32_t column) {

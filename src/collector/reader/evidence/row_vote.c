@@ -95,10 +95,13 @@ enum status row_read_label(const struct row_work *work, uint32_t column, uint32_
         return advice_remedy(work->blame, &cell,
                              advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "may be a tie, since -1 is a vote"),
                              "skip|a hypothesis");
-    *ret_class = vote_find(hypotheses, cell.value, row_affirmed(work, column));
+    const uint32_t affirmed = row_affirmed(work, column);
+    *ret_class = affirmed < 2 && cell.value.bytes == 1 && (cell.value.data[0] | 1) == '1'
+                     ? layout->digits[affirmed][cell.value.data[0] - '0']
+                     : vote_find(hypotheses, cell.value, affirmed);
     struct slice rest = guide_map_rest(guide, cell.column);
     if (*ret_class == PLAIN_NO_VOTE && rest.bytes > 0 && !meaning_abstains(cell.value))
-        *ret_class = vote_find(hypotheses, cell.value = rest, row_affirmed(work, column));
+        *ret_class = vote_find(hypotheses, cell.value = rest, affirmed);
     if (*ret_class != PLAIN_NO_VOTE || vote_abstains(hypotheses, cell.value)) return STATUS_OK;
     if (layout->count == 2 && vote_find(hypotheses, cell.value, 0) != PLAIN_NO_VOTE)
         return row_refuse_side(work, column);

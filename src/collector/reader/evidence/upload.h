@@ -60,6 +60,7 @@ struct upload_reading {
     const struct short_receiver *short_path;
     bool is_one_judge;  /* `predict` is a member's: as without it, a second judge or a missing subject is refused */
     bool wants_scores;  /* for a calibrated jury: subjects are exact, and no label's score is passed over */
+    bool is_measured;   /* against known answers in another file */
     bool wants_answers; /* a file of known answers: each row's is in `truth`, whatever its column is called */
     bool shares_guide;  /* with files of other columns, so a rule for a column that is not here is passed over */
     bool is_alone;      /* no other file is joined to it, so rows need no names */
@@ -123,6 +124,8 @@ json_t *upload_guess_topic(struct slice text, const struct guide *guide);
 /* The classes that these files of votes or answers name between them, as an array. The order of files, rows and columns makes
  * no difference. Without any it is pass and fail, and reading the files will say what they lack. */
 json_t *upload_find_classes(const struct slice *texts, size_t count, const struct guide *guide);
+/* Whether it is a table with too many fields, or with a quote that is never closed. */
+bool upload_is_broken(struct slice text);
 /* Appends one object as a line that stands for the file's line `line`. */
 void upload_add(struct upload *upload, const json_t *object, uint64_t line);
 /* The same for a line that is written already, with its newline. */

@@ -76,6 +76,7 @@ struct guide {
     struct moment_style times;
     enum score_scale scale;
     const char *base_rates; /* CLASS=SHARE,...; may be NULL */
+    bool keeps_digits;      /* classes that have no other names are 0 and 1, and a lone probability is that of 1 */
 };
 
 /* Each adds a rule as it is typed; false if it is malformed or one too many. */
