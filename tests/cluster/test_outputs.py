@@ -182,6 +182,7 @@ class Outputs(unittest.TestCase):
             ("smoker,male,confidence", "{flags},{sure}", 1, ["smoker", "male"]),
             ("is_fraud,smoker,male", "{truth},{flags}", 1, ["is_fraud"]),
             ("is_fraud,ratio", "{truth},{noise}", 1, ["is_fraud"]),
+            ("smoker,male,risk", "{flags},{p}", 1, ["risk"]),
             ("svm,is_old,is_male", "{label},{flags}", 0, ["svm"]),
         ]:
             for options in ("", CALIBRATED):
@@ -226,6 +227,14 @@ class Outputs(unittest.TestCase):
                 got = {(one["subject"], one["outcome"]) for one in table if one["outcome"]}
                 self.assertGreater(len(got), 50)
                 self.assertLessEqual(got, set(meant.items()))
+
+    def test_logits_are_no_labels(self) -> None:
+        cases = sorted(KNOWN, key=lambda c: c.p)
+        line = f"combine t.csv {CALIBRATED} {NUMBERED}"
+        write("t.csv", "p0,p1,truth", "{q},{p},{truth}", cases)
+        meant = sides(obey(line))
+        write("t.csv", "predictions,labels", "{logit},{truth}", cases)
+        self.assertEqual(sides(obey(line, 1)), meant)
 
     def check_quiet_days(self, read: Callable[[], str]) -> None:
         for header, row, quiet in [

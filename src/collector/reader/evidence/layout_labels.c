@@ -360,7 +360,14 @@ static void labels_take_last(struct labels_work *labels) {
     if (row->surveyed[found.first]->scores > 0) row->layout.nameless = found.first;
 }
 
-/* A flag such as "is_fraud" gives way to any other column. That is a mistake if it alone follows the known answers. */
+static bool labels_may_be_nameless_score(const struct labels_work *labels, uint32_t i) {
+    const struct survey_column *column = labels->row->surveyed[i];
+    return layout_is_open(labels->row, i) && labels->kinds[i] == HEADING_OTHER &&
+           column->fractions >= SURVEY_TELLING_ROWS && column->large + column->negatives == 0;
+}
+
+/* A flag such as "is_fraud", or a score such as "risk", gives way to any column of 0 and 1. That is a mistake if it alone follows
+ * the known answers. */
 static enum status labels_check_flags(const struct labels_work *labels) {
     const struct evidence_row *row = labels->row;
     uint32_t truth = 0;
@@ -375,7 +382,7 @@ static enum status labels_check_flags(const struct labels_work *labels) {
         best = fmax(best, survey_agreement(row, (uint32_t[]){i, truth}, 2));
     }
     for (uint32_t i = 0; i < row->record->count && best < LABELS_MODERATE; i++)
-        if (labels_are_in(labels, i, LABELS_OF(HEADING_FLAG)) &&
+        if ((labels_are_in(labels, i, LABELS_OF(HEADING_FLAG)) || labels_may_be_nameless_score(labels, i)) &&
             !words_occur(row->record->names[i], "correct|match|hit|wrong|misclassified|missed") &&
             survey_agreement(row, (uint32_t[]){i, truth}, 2) >= best + LABELS_FAIR)
             return layout_refuse(row, i, "may hold the votes; if it does, add", COLUMN_VOTE, labels->blame);

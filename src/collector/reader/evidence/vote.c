@@ -200,7 +200,12 @@ enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, struc
     for (uint32_t h = 0; h < json_array_size(hypotheses); h++)
         (void)names_add(&classes, vote_hypothesis(hypotheses, h));
     (void)advice_refuse(ret_blame, cell, STATUS_BAD_VALUE, "is neither a probability nor one of the hypotheses");
-    advice_add(ret_blame, " (%.160s); say what it means with ", classes.text);
+    advice_add(ret_blame, " (%.160s); ", classes.text);
+    double number;
+    if (cell->role == COLUMN_VOTE && json_array_size(hypotheses) == 2 && score_read(cell->value, true, &number) &&
+        number < 0 && number != floor(number))
+        advice_add(ret_blame, "if these are logits, add --scores logits; or ");
+    advice_add(ret_blame, "say what it means with ");
     advice_map(ret_blame, cell->column, cell->value, vote_advised(hypotheses, cell->value));
     advice_add(ret_blame, " (or skip)");
     /* Without its label, a confidence would pass for the probability of one class. */
