@@ -56,7 +56,7 @@ static const struct option_spec options[] = {
     {"subject", "NAME", "with a jury or series as --topic: the subject, for a file that names none", 0},
     {"known", "FILE",
      "with a calibrated jury as --topic: the same model's scores on other cases, with a column \"truth\"", 0},
-    {"strict", NULL, "with --known: cast nothing if there is a warning", 0},
+    {"strict", NULL, "with --known: cast nothing after a warning on the known answers, the ids or drift", 0},
     {"skip-unknown", NULL, "skip subjects without a question instead of refusing the file", 0},
     {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
     {"round", NULL, "round llr and loglik to 9 decimal places, instead of refusing more", 0},
