@@ -205,13 +205,17 @@ static const json_t *import_find_belief(void *context, const char *question) {
     return json_object_get(import->beliefs, question);
 }
 
+static void import_print_reading(struct import *import) {
+    account_print(&import->tally.account, &import->run.importer, NULL);
+    if (import->model != NULL) import->delivery.calibration = own_model_report(import->model);
+}
+
 /* Says how the file was read and what was skipped, so that a part isn't mistaken for the whole. */
 static void import_print_notes(struct import *import) {
     struct importer *importer = &import->run.importer;
     import->tally.counts[TALLY_ITEMS] += import->upload.count;
     if (import->topic == NULL && !import->is_followed) import->tally.counts[TALLY_ITEMS] -= import->delivery.skipped;
-    if (!importer->is_json) account_print(&import->tally.account, importer, NULL);
-    if (import->model != NULL && import->is_followed) import->delivery.calibration = own_model_report(import->model);
+    if (import->delivery.calibration == NULL) import_print_reading(import);
     if (importer->is_json) return;
     tally_print_notes(&import->tally, importer);
     if (import->certain_votes > 0 && import->topic == NULL)
@@ -486,7 +490,7 @@ static int import_convert(struct import *import, const char *question) {
 
 /* Ballots are for good, so what speaks against them is said first. */
 static int import_judge_model(struct import *import) {
-    import->delivery.calibration = own_model_report(import->model);
+    import_print_reading(import);
     const json_t *warning = json_array_get(json_object_get(import->delivery.calibration, "warnings"), 0);
     if (warning == NULL || !option_given(import->invocation, OPTION_STRICT)) return COMMAND_DONE;
     return command_refuse(import->invocation, status_name(STATUS_CONFLICT), "with --strict, nothing was cast: %s",
