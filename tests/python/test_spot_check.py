@@ -63,9 +63,9 @@ class BesideTheCommand(unittest.TestCase):
         sheet.sort_values("truth").to_csv(ours, sep=";")
         self.assertRaises(FileExistsError, sample.save, ours)
         self.command("--sample", ours.name, "-o", "out.csv")
-        table = pd.read_csv(self.folder / "out.csv", keep_default_na=False).to_numpy()[:, 1:].tolist()
+        table = pd.read_csv(self.folder / "out.csv", dtype=str, keep_default_na=False).to_numpy()[:, 1:].tolist()
         for found in check.decide(ours), check.decide(theirs, self.truth), check.run(300, self.truth.get, seed=5):
-            self.assertEqual([[it.status, it.outcome or "", it.one_in, it.ballots] for it in found], table)
+            self.assertEqual([[it.status, it.outcome or "", str(it.one_in), str(it.ballots)] for it in found], table)
             self.assertGreater(found.decided, 500)
         for changed, cause in (sheet[1:], "are missing"), (pd.concat([sheet, sheet[:1]]), "second row"):
             changed.to_csv(ours)
@@ -84,6 +84,14 @@ class BesideTheCommand(unittest.TestCase):
         frame = pd.DataFrame(np.array(PETS)[SCORES.argmax(2).T], self.ids, [f"judge{m}" for m in range(len(SCORES))])
         frame.iloc[::3, 2] = None
         self.exchange(SpotCheck(frame), [frame])
+
+    def test_classes_that_are_0_and_1(self) -> None:
+        self.truth = (self.truth == "cat").astype(int).astype(str)
+        shares = softmax(SCORES, axis=2)[..., 0]
+        for heading, columns in ("prediction", shares.round().astype(int)), ("probability", shares):
+            (self.folder / "ours.csv").unlink(missing_ok=True)
+            frames = [pd.DataFrame({heading: it}, self.ids) for it in columns]
+            self.exchange(SpotCheck(columns, subjects=self.ids), frames)
 
 
 class Alone(unittest.TestCase):
