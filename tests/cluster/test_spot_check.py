@@ -157,6 +157,10 @@ class SpotCheck(unittest.TestCase):
         self.files.pop()
         self.refuses("--sample s.csv", "of 4 members, but these are of 3")
 
+    def test_a_first_row_is_not_offered_as_the_header(self) -> None:
+        self.files = [self.write("bare.csv", [["a1", "D", "PD"], ["a2", "D", "ALS"], ["a3", "D", "PD"]])]
+        self.refuses("--draw 2", "if this line is no header, add one")
+
     def test_sizes_that_cannot_work_are_refused_before_anybody_checks(self) -> None:
         self.refuses("--draw 36 --one-in 20", "draw at least 37 cases")
         self.call("--draw 37 --one-in 20 -o s.csv")

@@ -55,9 +55,10 @@ static enum status evidence_refuse_lack(const struct evidence_file *file, struct
     bool is_reading = file->terms.kind == EVIDENCE_READINGS || row->record->form != NULL;
     return blame_line(
         ret_blame, row->record->line, STATUS_BAD_VALUE,
-        "%sno column is called llr, loglik, probability, vote or value%s%s; name one, as in --column %s=NAME",
+        "%sno column is called llr, loglik, probability, vote or value%s%s; %sname one, as in --column %s=NAME",
         is_evidence ? "" : "this is a file of an unknown kind: ", names.text[0] != '\0' ? "; unknown: " : "",
-        names.text, is_reading ? "value" : "vote");
+        names.text, file->is_table ? "if this line is no header, add one above it; else " : "",
+        is_reading ? "value" : "vote");
 }
 
 /* Notes each column when it is first seen. */
