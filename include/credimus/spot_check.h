@@ -12,7 +12,7 @@ extern "C" {
 #endif
 
 #define CREDIMUS_SAMPLE_MAX       100000
-#define CREDIMUS_SEED_SIZE        65 /* with the NUL, as the next */
+#define CREDIMUS_DRAW_SEED_SIZE   65 /* with the NUL, as the next */
 #define CREDIMUS_STAMP_SIZE       160
 #define CREDIMUS_SPOT_MEMBERS_MAX 256
 
@@ -31,9 +31,9 @@ struct credimus_votes {
 struct credimus_stamp {
     uint32_t size; /* of the sample, from 2 */
     uint32_t members;
-    uint32_t witnesses;            /* how many members make a subject a case, and back an answer */
-    char seed[CREDIMUS_SEED_SIZE]; /* letters and digits, which no member could have guessed when it voted */
-    uint8_t digest[32];            /* of the votes */
+    uint32_t witnesses;                 /* how many members make a subject a case, and back an answer */
+    char seed[CREDIMUS_DRAW_SEED_SIZE]; /* letters and digits, which no member could have guessed when it voted */
+    uint8_t digest[32];                 /* of the votes */
 };
 
 void credimus_stamp_write(const struct credimus_stamp *stamp, char text[CREDIMUS_STAMP_SIZE]);

@@ -31,7 +31,7 @@ WEIGHT_ONE = 65536
 ONE_IN_MAX = 1_000_000
 DOUBTS_MAX = 16
 SAMPLE_MAX = 100_000
-SEED_SIZE = 65
+DRAW_SEED_SIZE = 65
 STAMP_SIZE = 160
 
 
@@ -288,7 +288,7 @@ class Stamp(Structure):
 
     _fields_ = [
         *((name, c_uint32) for name in ("size", "members", "witnesses")),
-        ("seed", c_char * SEED_SIZE),
+        ("seed", c_char * DRAW_SEED_SIZE),
         ("digest", c_uint8 * 32),
     ]
 

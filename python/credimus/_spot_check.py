@@ -278,7 +278,7 @@ class SpotCheck:
 
     def _stamp(self, size: int, witnesses: int | None, seed: str | int | None) -> _library.Stamp:
         word = (secrets.token_hex(16) if seed is None else str(seed)).encode()
-        if not word.isalnum() or len(word) >= _library.SEED_SIZE:
-            raise ValueError(f"seed is {seed!r}; expected 1 to {_library.SEED_SIZE - 1} letters or digits")
+        if not word.isalnum() or len(word) >= _library.DRAW_SEED_SIZE:
+            raise ValueError(f"seed is {seed!r}; expected 1 to {_library.DRAW_SEED_SIZE - 1} letters or digits")
         count = 0 if witnesses is None else _whole(witnesses, "witnesses", 1, len(self._votes.members))
         return _library.Stamp(size=_whole(size, "size", 2, SAMPLE_MAX), witnesses=count, seed=word)

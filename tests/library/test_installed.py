@@ -21,7 +21,7 @@ HOLDS, INVALID, MISUSE, UNEXPECTED = 0, 1, 2, 3
 ALLOWED = re.compile(r"mem(cpy|move|set|cmp|chr)|str(len|nlen|cmp|ncmp)|__mem(cpy|set|move)_chk|__stack_chk_fail|_GLOBAL_OFFSET_TABLE_"
                      r"|__u?(div|mod|divmod|mul)ti[34]|__popcountdi2|__popcountsi2|SHA256_(Init|Update|Final)"
                      r"|crypto_(sign|core|scalarmult)_ed25519_\w+|sodium_mem(cmp|zero)"
-                     r"|crypto_hash_sha512_\w+|__x86_get_cpuid_feature_leaf|log|rint|fma|fabs|copysign")
+                     r"|crypto_hash_sha512_\w+|__x86_get_cpuid_feature_leaf|log|exp|frexp|ldexp|lround|rint|fma|fabs|copysign")
 
 
 def run(*command, expect=0, **more):

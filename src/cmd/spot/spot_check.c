@@ -74,15 +74,15 @@ static int spot_check_options(const struct invocation *invocation) {
     return spot_check_files(invocation);
 }
 
-static int spot_read_seed(const struct invocation *invocation, char ret_seed[CREDIMUS_SEED_SIZE]) {
+static int spot_read_seed(const struct invocation *invocation, char ret_seed[CREDIMUS_DRAW_SEED_SIZE]) {
     const char *seed = option_text(invocation, SPOT_SEED, NULL);
     uint8_t fresh[SPOT_SEED_BYTES];
     if (seed == NULL) {
         MUST(getentropy(fresh, sizeof fresh));
         bytes_to_hex(fresh, sizeof fresh, ret_seed);
-    } else if (snprintf(ret_seed, CREDIMUS_SEED_SIZE, "%s", seed) >= CREDIMUS_SEED_SIZE ||
+    } else if (snprintf(ret_seed, CREDIMUS_DRAW_SEED_SIZE, "%s", seed) >= CREDIMUS_DRAW_SEED_SIZE ||
                !scan_only(slice_of_text(seed), SCAN_DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")) {
-        return command_misuse(invocation, "--seed takes 1 to %d letters or digits", CREDIMUS_SEED_SIZE - 1);
+        return command_misuse(invocation, "--seed takes 1 to %d letters or digits", CREDIMUS_DRAW_SEED_SIZE - 1);
     }
     return COMMAND_DONE;
 }
