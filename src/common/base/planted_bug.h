@@ -44,6 +44,8 @@
     X(EXECUTED_BEFORE_OWN_VOTE, executed_before_own_vote)                                                            \
     X(ODDS_IGNORE_LIARS, odds_ignore_liars)                                                                          \
     X(DOCKET_SKIPS_UNDECIDED, docket_skips_undecided)                                                                \
+    X(EARLY_AT_ANY_QUORUM, early_at_any_quorum)                                                                      \
+    X(LAPSED_CASE_NOT_COUNTED, lapsed_case_not_counted)                                                              \
     X(PROLONGING_NOT_STORED, prolonging_not_stored)                                                                  \
     X(LOADED_SIGHTINGS_NOT_COMPARED, loaded_sightings_not_compared)                                                  \
     X(TAKING_BACK_NOT_RETRACTED, taking_back_not_retracted)                                                          \

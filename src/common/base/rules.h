@@ -7,7 +7,7 @@
  *   (calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
- * - Rules 5 to 9: the features named below.
+ * - Rules 5 to 10: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
  * after it, until no group uses it. */
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 9 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 10 };
 
 /* The first rules with each feature. */
 enum {
@@ -67,6 +67,11 @@ enum {
     RULES_CALIBRATED = 9, /* a jury's ballots can have odds, and the state counts what each member did in each jury */
     RULES_OWNERLESS = 9,  /* a question can have no owner */
     RULES_OWN_ROOM = 9,   /* a report needs room for what it adds, however much others have put into its question */
+
+    RULES_DOCKETS =
+        10, /* a jury counts its begun cases, can seal them early or by a deadline, and keeps only their ids */
+    RULES_BALLOTS = 10, /* the ballots of a jury's table can be certified */
+    RULES_LAPSING = 10, /* a question without an owner lapses if too few answer */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -271,6 +271,10 @@ static bool item_has_answers(const struct item_topic *topic) {
     return !topic->is_end && jury_has_answers(&topic->terms);
 }
 
+static bool item_has_timing(const struct item_topic *topic) {
+    return !topic->is_end && jury_has_timing(&topic->terms.jury);
+}
+
 static void item_put_topic(struct writer *writer, const struct item_topic *topic) {
     cbor_put_text(writer, topic->name);
     if (topic->is_end)
@@ -279,6 +283,7 @@ static void item_put_topic(struct writer *writer, const struct item_topic *topic
         topic_terms_put(writer, &topic->terms);
     if (item_has_list_terms(topic)) list_terms_put(writer, &topic->terms.list);
     if (item_has_answers(topic)) jury_answers_put(writer, &topic->terms);
+    if (item_has_timing(topic)) jury_timing_put(writer, &topic->terms.jury);
 }
 
 static void tell_put(struct writer *writer, const struct item_tell *tell) {
@@ -340,7 +345,8 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
 }
 
 static uint32_t item_optional_fields(const struct item *item) {
-    if (item->kind == ITEM_TOPIC) return item_has_list_terms(&item->topic) || item_has_answers(&item->topic);
+    if (item->kind == ITEM_TOPIC)
+        return item_has_list_terms(&item->topic) || item_has_answers(&item->topic) || item_has_timing(&item->topic);
     if (item->kind == ITEM_TELL && (item->tell.odds > 0 || !report_marks_are_plain(&item->tell.marks))) return 2;
     return item->kind == ITEM_ASK ? ask_optional_fields(&item->ask) : item_subject_of(item) != NULL;
 }
@@ -467,6 +473,7 @@ static enum status item_take_topic(struct reader *reader, uint64_t optional, str
     if (ret_topic->is_end) return cbor_take_null(reader);
     TRY(topic_terms_take(reader, &ret_topic->terms));
     if (optional == 0) return STATUS_OK;
+    if (topic_is_calibrated(&ret_topic->terms)) return jury_timing_take(reader, &ret_topic->terms);
     return topic_is_jury(&ret_topic->terms) ? jury_answers_take(reader, &ret_topic->terms)
                                             : list_terms_take(reader, &ret_topic->terms.list);
 }
@@ -766,6 +773,7 @@ enum status items_expect_within(struct slice body, uint32_t count, uint32_t chan
 }
 
 uint32_t item_rules(const struct item *item) {
+    if (item->kind == ITEM_TOPIC && item_has_timing(&item->topic)) return RULES_DOCKETS;
     if (item->kind == ITEM_TELL && item->tell.odds > 0) return RULES_CALIBRATED;
     if (item->kind == ITEM_TOPIC && !item->topic.is_end && topic_is_calibrated(&item->topic.terms))
         return RULES_CALIBRATED;

@@ -3,7 +3,7 @@
 #include "wire/field.h"
 
 enum { TERMS_FIELDS = 9, TOPIC_TERMS_FIELDS = 5, JURY_TERMS_FIELDS = 2, SERIES_TERMS_FIELDS = 4 };
-enum { TERMS_ODDS_FIELDS = TERMS_FIELDS + 2, LIST_TERMS_FIELDS = 3 };
+enum { TERMS_ODDS_FIELDS = TERMS_FIELDS + 2, LIST_TERMS_FIELDS = 3, JURY_TIMING_FIELDS = 2 };
 
 _Static_assert(JURY_STRENGTHS_BYTES_MAX + 16 + 11 * JURY_HYPOTHESES_MAX <=
                    (HYPOTHESES_MAX - JURY_HYPOTHESES_MAX) * (HYPOTHESIS_BYTES_MAX + 2 + 9),
@@ -198,6 +198,22 @@ enum status jury_answers_take(struct reader *reader, struct topic_terms *terms) 
     return jury_answers_add_up(terms) ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+void jury_timing_put(struct writer *writer, const struct jury_terms *jury) {
+    cbor_put_array(writer, JURY_TIMING_FIELDS);
+    cbor_put_uint(writer, jury->deadline_us);
+    cbor_put_uint(writer, jury->is_early);
+}
+
+enum status jury_timing_take(struct reader *reader, struct topic_terms *terms) {
+    uint32_t is_early;
+    if (!topic_is_calibrated(terms)) return STATUS_BAD_VALUE;
+    TRY(cbor_take_array_exactly(reader, JURY_TIMING_FIELDS));
+    TRY(cbor_take_uint(reader, &terms->jury.deadline_us));
+    TRY(field_take_u32(reader, 1, &is_early));
+    terms->jury.is_early = is_early == 1;
+    return STATUS_OK;
+}
+
 /* Series. */
 
 static enum status series_terms_valid(const struct series_terms *series) {
@@ -265,6 +281,7 @@ enum status topic_terms_valid(const struct topic_terms *terms) {
     if (!(topic_is_list(terms) ? list_terms_valid : list_terms_are_plain)(&terms->list)) return STATUS_BAD_VALUE;
     if (topic_is_calibrated(terms) && (terms->jury.is_secret || terms->jury.strengths_count > 0))
         return STATUS_BAD_VALUE;
+    if (!topic_is_calibrated(terms) && jury_has_timing(&terms->jury)) return STATUS_BAD_VALUE;
     if (topic_is_jury(terms) && !topic_is_calibrated(terms)) TRY(jury_terms_valid(&terms->jury, count));
     if (jury_has_answers(terms) && !jury_answers_add_up(terms)) return STATUS_BAD_VALUE;
     if (topic_is_series(terms)) TRY(series_terms_valid(&terms->series));

@@ -9,7 +9,8 @@
  *                  or for a series: [unit or null, decimals, period_s, relative tolerance]
  *     list terms   [witnesses or null for auto, covers (0 or 1), objections]; they stand beside the topic terms, in a proposal
  *                  and in a topic's record
- *     answers      [[verdicts, right] ...], a jury's track record by hypothesis; they stand in the same places */
+ *     answers      [[verdicts, right] ...], a jury's track record by hypothesis; they stand in the same places
+ *     timing       [deadline_us, is_early (0 or 1)], of a calibrated jury; likewise */
 #ifndef WIRE_TERMS_H
 #define WIRE_TERMS_H
 
@@ -91,6 +92,10 @@ struct jury_terms {
     /* From RULES_ANSWER_RECORDS on: the track record by the answer that was given. They add up to that of the terms. All
      * zeros: only the sum is known. topic_terms_put leaves them out. */
     struct track_record answers[JURY_HYPOTHESES_MAX];
+    /* From RULES_DOCKETS on, a calibrated jury's timing, which topic_terms_put leaves out too. */
+    uint64_t
+        deadline_us; /* a case is sealed this long after it has begun, at the latest; 0: never without its quorum */
+    bool is_early;   /* a case with its quorum waits only for ballots that could change its outcome */
 };
 
 void jury_strength_put(struct writer *writer, struct slice name, int64_t strength);
@@ -156,6 +161,11 @@ static inline struct track_record jury_record_of(const struct topic_terms *terms
 void jury_answers_put(struct writer *writer, const struct topic_terms *terms);
 /* Into terms that were taken. STATUS_BAD_VALUE unless they are a jury's, and the records add up to theirs. */
 enum status jury_answers_take(struct reader *reader, struct topic_terms *terms) MUST_USE;
+
+static inline bool jury_has_timing(const struct jury_terms *jury) { return jury->deadline_us > 0 || jury->is_early; }
+void jury_timing_put(struct writer *writer, const struct jury_terms *jury);
+/* Into terms that were taken. STATUS_BAD_VALUE unless they are a calibrated jury's. */
+enum status jury_timing_take(struct reader *reader, struct topic_terms *terms) MUST_USE;
 
 #define TOPIC_TERMS_BYTES_MAX (HYPOTHESES_MAX * (HYPOTHESIS_BYTES_MAX + 2) + TERMS_BYTES_MAX + 48)
 

@@ -11,6 +11,8 @@ enum { RECORD_TOPIC_FIELDS = 6 };
 static const uint8_t record_list_start[] = {CBOR_ARRAY << 5 | 3, CBOR_TEXT << 5 | 4, 'l', 'i', 's', 't'};
 /* An array of two whose first is the text "jury". */
 static const uint8_t record_jury_start[] = {CBOR_ARRAY << 5 | 2, CBOR_TEXT << 5 | 4, 'j', 'u', 'r', 'y'};
+/* An array of six whose first is the text "cases". */
+static const uint8_t record_cases_start[] = {CBOR_ARRAY << 5 | 6, CBOR_TEXT << 5 | 5, 'c', 'a', 's', 'e', 's'};
 
 struct hash topic_key_of_question(const struct question_id *id) {
     struct hash key = {{0}};
@@ -28,9 +30,31 @@ void topic_keys_of_texts(const struct slice *texts, size_t count, struct hash *r
     sha256_many(SHA256_NO_PREFIX, texts, count, ret_keys);
 }
 
+static void record_topic_put_cases(struct writer *writer, const struct record_topic *topic) {
+    writer_put(writer, record_cases_start, sizeof record_cases_start);
+    jury_timing_put(writer, &topic->terms.jury);
+    cbor_put_uint(writer, topic->caseload.since_height);
+    cbor_put_uint(writer, topic->caseload.sealed);
+    cbor_put_uint(writer, topic->caseload.pending);
+    cbor_put_uint(writer, topic->caseload.lapsed);
+}
+
+/* Any two of the counts can be added. */
+static enum status record_topic_take_cases(struct reader *reader, struct record_topic *topic) {
+    struct caseload *load = &topic->caseload;
+    TRY(jury_timing_take(reader, &topic->terms));
+    TRY(cbor_take_uint(reader, &load->since_height));
+    TRY(cbor_take_uint(reader, &load->sealed));
+    TRY(cbor_take_uint(reader, &load->pending));
+    TRY(cbor_take_uint(reader, &load->lapsed));
+    return load->since_height > 0 && (load->sealed | load->pending | load->lapsed) <= INT64_MAX ? STATUS_OK
+                                                                                                : STATUS_BAD_VALUE;
+}
+
 void record_topic_put(struct writer *writer, const struct record_topic *topic) {
-    bool has_answers = jury_has_answers(&topic->terms);
-    field_put_kind(writer, topic->later.count + RECORD_TOPIC_FIELDS + (topic->witnesses > 0) + has_answers,
+    bool has_answers = jury_has_answers(&topic->terms), has_cases = topic->caseload.since_height > 0;
+    field_put_kind(writer,
+                   topic->later.count + RECORD_TOPIC_FIELDS + (topic->witnesses > 0) + has_answers + has_cases,
                    RECORD_TOPIC);
     cbor_put_text(writer, topic->name);
     topic_terms_put(writer, &topic->terms);
@@ -46,6 +70,7 @@ void record_topic_put(struct writer *writer, const struct record_topic *topic) {
         writer_put(writer, record_jury_start, sizeof record_jury_start);
         jury_answers_put(writer, &topic->terms);
     }
+    if (has_cases) record_topic_put_cases(writer, topic);
     later_put(writer, &topic->later);
 }
 
@@ -57,7 +82,11 @@ static bool record_topic_skip_start(struct reader *reader, struct slice start) {
 
 static enum status record_topic_take_later(struct reader *reader, uint64_t count, struct record_topic *topic) {
     topic->witnesses = 0;
-    if (count > 0 && record_topic_skip_start(reader, slice_of(record_jury_start, sizeof record_jury_start))) {
+    topic->caseload = (struct caseload){0};
+    if (count > 0 && record_topic_skip_start(reader, slice_of(record_cases_start, sizeof record_cases_start))) {
+        TRY(record_topic_take_cases(reader, topic));
+        count--;
+    } else if (count > 0 && record_topic_skip_start(reader, slice_of(record_jury_start, sizeof record_jury_start))) {
         TRY(jury_answers_take(reader, &topic->terms));
         count--;
     } else if (count > 0 && record_topic_skip_start(reader, slice_of(record_list_start, sizeof record_list_start))) {

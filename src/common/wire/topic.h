@@ -3,7 +3,8 @@
  *     subjects  question id, then 16 zeros   the question record (wire/record.h)
  *     topics    SHA-256(name)                [23, name, topic terms, height, list root, entries, later fields ...]
  *                                            from rules 6 on, a list's first later field is ["list", list terms, witnesses],
- *                                            and a jury's may be ["jury", answers]
+ *                                            and a jury's may be ["jury", answers]; from rules 10 on, a calibrated one's is
+ *                                            ["cases", timing, since_height, sealed, pending, lapsed]
  *     a list    SHA-256(subject)             subject TAB outcome TAB support TAB state [TAB "by=" witnesses
  *                                            [TAB "below=" state "," support "," witnesses]] [TAB later]
  *
@@ -25,6 +26,14 @@ struct hash topic_key_of_question(const struct question_id *id);
 struct hash topic_key_of_text(struct slice text);
 void topic_keys_of_texts(const struct slice *texts, size_t count, struct hash *ret_keys);
 
+/* What has become of a calibrated jury's cases. One has begun once more members than can lie have voted on it. */
+struct caseload {
+    uint64_t since_height; /* of its adoption, or of the move to RULES_DOCKETS; 0: nothing is counted */
+    uint64_t sealed;       /* the rows of its docket, also the earlier ones */
+    uint64_t pending;      /* begun, and still open */
+    uint64_t lapsed;       /* begun, and gone without a row */
+};
+
 struct record_topic {
     struct slice name;
     struct topic_terms terms;
@@ -33,6 +42,7 @@ struct record_topic {
     uint64_t entries; /* in it */
     /* How many members' reports an entry takes now. 0 before rules 6, and in a jury or a series. */
     uint32_t witnesses;
+    struct caseload caseload;
     struct later_fields later; /* those that this release doesn't know */
 };
 

@@ -1,9 +1,9 @@
 #include "machine/juries.h"
 
 #include "base/check.h"
-#include "base/planted_bug.h"
 #include "belief/conformal_jury.h"
 #include "codec/cbor.h"
+#include "machine/docket_log.h"
 #include "machine/state.h"
 
 enum { JURIES_VOTE_BITS = 8 };
@@ -127,26 +127,6 @@ static void juries_count_misses(struct machine *machine, const struct row *row, 
     }
 }
 
-/* Only the log has the entry, so the state pays for no sealed case's ballots. */
-static uint64_t juries_log(struct machine *machine, struct docket *docket, struct docket_entry *entry,
-                           struct record_belief *verdict, const struct machine_ports *ports) {
-    uint8_t bytes[DOCKET_ENTRY_BYTES_MAX];
-    struct writer writer = writer_of(bytes, sizeof bytes);
-    entry->before = docket->sealed;
-    entry->decided = docket->decided;
-    entry->previous_leaf = docket_leaf(docket, docket->sealed.number);
-    entry->skip_leaf = docket_leaf(docket, docket_skip(docket->sealed.number + 1));
-    docket_entry_put(&writer, entry);
-    CHECK(writer_status(&writer) == STATUS_OK);
-    verdict->later = (struct later_fields){1, writer_slice(&writer)};
-    uint64_t leaf = machine_append_verdict(machine, verdict, ports);
-    verdict->later = (struct later_fields){0};
-    if (PLANTED_BUG(DOCKET_SKIPS_UNDECIDED) && verdict->status != QUESTION_DECIDED) return leaf;
-    docket->sealed = docket_position_after(entry, verdict);
-    docket->leaves[docket_leaves_count(docket->sealed.number) - 1] = leaf;
-    return leaf;
-}
-
 uint64_t juries_enter(struct machine *machine, const struct row *row, struct record_belief *verdict,
                       const struct machine_ports *ports) {
     struct docket *docket = &machine->topics.slots[row->topic].docket;
@@ -155,7 +135,7 @@ uint64_t juries_enter(struct machine *machine, const struct row *row, struct rec
     juries_count_answers(machine, row, verdict, &entry);
     juries_count_misses(machine, row, verdict);
     docket->decided += verdict->status == QUESTION_DECIDED;
-    if (record_belief_is_case(verdict)) return juries_log(machine, docket, &entry, verdict, ports);
+    if (record_belief_is_case(verdict)) return docket_log_append(machine, docket, &entry, verdict, ports);
     docket->sealed.number++;
     return 0;
 }
@@ -180,18 +160,22 @@ struct juror_terms machine_juror_terms(const struct machine *machine, const stru
     return (struct juror_terms){terms->one_in, conformal_odds_needed(machine->setting.context.heads, terms->one_in)};
 }
 
-/* Snapshots. */
+uint64_t machine_stalled(const struct machine *machine, struct slice topic) {
+    return machine->topics.slots[juries_slot_of(machine, topic)].stalled;
+}
 
-OUTLET_COVERS(struct docket, 48 + 8 * 64);
+uint64_t machine_stalled_for(const struct machine *machine, struct slice topic, uint32_t member) {
+    const struct topic_slot *jury = &machine->topics.slots[juries_slot_of(machine, topic)];
+    return machine_weight(machine, member) > 0 ? jury->stalled - jury->stalled_with[member] : 0;
+}
+
+/* Snapshots. */
 
 void juries_save(const struct machine *machine, struct outlet *outlet) {
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
         const struct docket *docket = &machine->topics.slots[slot].docket;
         if (!juries_have_slot(machine, slot)) continue;
-        outlet_put_u64(outlet, docket->sealed.number);
-        outlet_put_hash(outlet, &docket->sealed.hash);
-        outlet_put_u64(outlet, docket->decided);
-        outlet_put_u64s(outlet, docket->leaves, docket_leaves_count(docket->sealed.number));
+        docket_log_save(docket, outlet);
         for (uint32_t m = 0; m < machine->topics.members; m++) juror_save(juries_juror(machine, slot, m), outlet);
     }
 }
@@ -200,10 +184,7 @@ enum status juries_load(struct machine *machine, struct reader *reader) {
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
         struct docket *docket = &machine->topics.slots[slot].docket;
         if (!juries_have_slot(machine, slot)) continue;
-        TRY(reader_u64_to(reader, INT64_MAX, &docket->sealed.number));
-        TRY(reader_hash(reader, &docket->sealed.hash));
-        TRY(reader_u64_to(reader, docket->sealed.number, &docket->decided));
-        TRY(reader_u64s(reader, machine->log.count, docket->leaves, docket_leaves_count(docket->sealed.number)));
+        TRY(docket_log_load(machine, docket, reader));
         for (uint32_t m = 0; m < machine->topics.members; m++)
             TRY(juror_load(juries_juror(machine, slot, m), reader));
     }

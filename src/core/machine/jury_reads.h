@@ -24,5 +24,9 @@ static inline uint64_t docket_leaf(const struct docket *docket, uint64_t number)
 const struct docket *machine_docket(const struct machine *machine, struct slice topic);
 const struct juror *machine_juror(const struct machine *machine, struct slice topic, uint32_t member);
 struct juror_terms machine_juror_terms(const struct machine *machine, const struct terms *terms);
+/* The cases that began over a window ago and still lack their quorum; 0 before RULES_DOCKETS. */
+uint64_t machine_stalled(const struct machine *machine, struct slice topic);
+/* Those of them that wait for this member. */
+uint64_t machine_stalled_for(const struct machine *machine, struct slice topic, uint32_t member);
 
 #endif

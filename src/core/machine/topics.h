@@ -33,6 +33,9 @@ struct topic_slot {
     uint8_t former_item[TOPIC_ITEM_BYTES_MAX];
     int64_t strengths[MEMBERS_MAX]; /* of a jury, by place; see topic_table_place_strengths */
     struct docket docket;           /* of a jury (machine/juries.h) */
+    /* Of a calibrated one. Like its pending cases, these follow from the rows. */
+    uint32_t stalled;
+    uint32_t stalled_with[MEMBERS_MAX]; /* by place: those that have its ballot */
     /* Of a list under RULES_WITNESSES. */
     struct list_rule rule;
     uint32_t rule_heads;        /* for which it was derived; 0: the terms have changed since */
