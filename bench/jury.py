@@ -1,7 +1,10 @@
 """Seven members judge many cases of three classes, from their files to the verified table.
 
-The reference is an older release's plain jury, which imports the same answers as labels. CPU time and peak memory are
-those of a member, on average, until its background work has ended.
+The cases come in days. CPU time, memory and disk are those of a member, on average, once its background work has ended.
+Finally new terms put all sealed cases out of the state, as their lifetime would, so that CPU and disk cover that too.
+
+With --early it measures single cases instead: the time from sending the deciding ballot until `gate` has verified the
+verdict, with all members up and with one killed.
 """
 
 import argparse
@@ -11,6 +14,7 @@ import functools
 import pathlib
 import random
 import resource
+import statistics
 import sys
 import tempfile
 import time
@@ -25,7 +29,9 @@ from cluster import Cluster, Member
 MEMBERS, QUORUM, KNOWN = 7, 6, 1000
 CLASSES = ("legit", "fraud", "mule")
 ORDERS = {"in turn": 1, "at once": MEMBERS}
+DAY = 100_000  # cases
 IDLE_SHARE = 0.05  # of a core, for all members together
+EMPTY_BYTES = 100_000  # of a state without cases, at most
 Figures = dict[str, float]
 
 
@@ -36,7 +42,7 @@ def write_tables(folder: pathlib.Path, cases: int) -> None:
     shared = [[chance.gauss(2.2 * (j == truth), 1) for j in range(len(CLASSES))] for truth in truths]
     head = "id," + ",".join(CLASSES)
     for member in range(MEMBERS):
-        known, scores, labels = [head + ",truth"], [head], ["id,vote"]
+        known, scores = [head + ",truth"], [head]
         for case, logits in enumerate(shared):
             odds = [4 ** chance.gauss(logit, 0.5) for logit in logits]
             row = f"tx{case:08}," + ",".join(f"{one / sum(odds):.6g}" for one in odds)
@@ -44,8 +50,7 @@ def write_tables(folder: pathlib.Path, cases: int) -> None:
                 known.append(f"{row},{CLASSES[truths[case]]}")
             else:
                 scores.append(row)
-                labels.append(f"tx{case:08},{CLASSES[odds.index(max(odds))]}")
-        for name, lines in (("known", known), ("scores", scores), ("labels", labels)):
+        for name, lines in (("known", known), ("scores", scores)):
             (folder / f"{name}{member}.csv").write_text("\n".join(lines) + "\n")
 
 
@@ -54,8 +59,13 @@ def commands_cpu_seconds() -> float:
     return usage.ru_utime + usage.ru_stime
 
 
-def peak_mb(pid: int) -> float:
-    return int(pathlib.Path(f"/proc/{pid}/status").read_text().split("VmHWM:")[1].split()[0]) / 1000
+def mean_of(pids: list[int], file: str, field: str) -> float:
+    texts = (pathlib.Path(f"/proc/{pid}/{file}").read_text() for pid in pids)
+    return statistics.mean(int(text.split(f"{field}:")[1].split()[0]) for text in texts)
+
+
+def disk_bytes(member: Member) -> int:
+    return sum(path.stat().st_blocks * 512 for path in pathlib.Path(member.directory).rglob("*"))
 
 
 def cpu_seconds_at_rest(pids: list[int]) -> float:
@@ -80,31 +90,75 @@ def verify_table(cluster: Cluster, cases: int) -> Figures:
     }
 
 
-def run(binary: str, folder: pathlib.Path, cases: int, workers: int, *, is_calibrated: bool) -> Figures:
-    def send(member: Member) -> None:
-        scores, known, labels = (str(folder / f"{name}{member.number}.csv") for name in ("scores", "known", "labels"))
-        files = [scores, "--known", known] if is_calibrated else [labels]
-        cluster.run("import", member.directory, *files, "--topic", "t", "--ack", "final" if is_calibrated else "local")
-        cluster.wait_until(lambda: member.status()["waiting_items"] == 0, "its ballots have left", 900)
+def adopt(cluster: Cluster, *more: str) -> None:
+    terms = ("--kind", "jury", "--hypotheses", ",".join(CLASSES), "--one-in", "20", *more)
+    for member in cluster.members[:QUORUM]:
+        cluster.run("topic", "propose", member.directory, "t", *terms)
+    cluster.settle()
 
+
+def judge_day(cluster: Cluster, folder: pathlib.Path, day: int, cases: int, workers: int) -> None:
+    def send(member: Member) -> None:
+        scores, known, today = (folder / f"{name}{member.number}.csv" for name in ("scores", "known", "today"))
+        lines = scores.read_text().replace("tx00", f"tx{day:02}").splitlines(keepends=True)
+        today.write_text("".join(lines[: 1 + cases]))
+        cluster.run("import", member.directory, str(today), "--known", str(known), "--topic", "t", "--ack", "final")
+
+    with concurrent.futures.ThreadPoolExecutor(workers) as pool:
+        list(pool.map(send, cluster.members))
+    cluster.settle()
+
+
+def run(binary: str, folder: pathlib.Path, cases: int, workers: int) -> Figures:
     with Cluster(MEMBERS, binary) as cluster:
-        terms = ["--kind", "jury", "--hypotheses", ",".join(CLASSES)] + ["--one-in", "20"] * is_calibrated
-        for member in cluster.members[:QUORUM]:
-            cluster.run("topic", "propose", member.directory, "t", *terms)
+        adopt(cluster)
+        first, pids = cluster.members[0], [member.process.pid for member in cluster.members]
+        figures, before, seconds = {}, groups.cpu_seconds(pids), 0.0
+        for done in range(0, cases, DAY):
+            began = time.monotonic()
+            judge_day(cluster, folder, done // DAY, min(DAY, cases - done), workers)
+            seconds += time.monotonic() - began
+            judged = cpu_seconds_at_rest(pids)
+            figures[f"memory with {min(done + DAY, cases)} sealed cases, MB"] = mean_of(pids, "status", "VmRSS") / 1000
+        adopt(cluster, "--window", "9m")
+        cluster.wait_until(lambda: first.status()["room"]["used"] < EMPTY_BYTES, "the cases have left the state", 900)
         cluster.settle()
-        pids = [member.process.pid for member in cluster.members]
-        before, began = groups.cpu_seconds(pids), time.monotonic()
-        with concurrent.futures.ThreadPoolExecutor(workers) as pool:
-            list(pool.map(send, cluster.members))
-        last = f"/v1/topics/t/question?subject=tx{KNOWN + cases - 1:08}"
-        cluster.wait_until(lambda: cluster.members[0].get(last)["status"] != "open", "all is sealed", 900)
-        cluster.settle()
-        figures = verify_table(cluster, cases) if is_calibrated else {}
         return figures | {
-            "thousand ballots or transactions a second": MEMBERS * cases / (time.monotonic() - began) / 1000,
-            "CPU a case, each member, us": (cpu_seconds_at_rest(pids) - before) * 1e6 / cases / MEMBERS,
-            "peak memory, each member, MB": sum(map(peak_mb, pids)) / MEMBERS,
+            "CPU a case until it is sealed, us": (judged - before) * 1e6 / cases / MEMBERS,
+            "CPU a case with its leaving, us": (cpu_seconds_at_rest(pids) - before) * 1e6 / cases / MEMBERS,
+            "peak memory, MB": mean_of(pids, "status", "VmHWM") / 1000,
+            "disk a case, bytes": statistics.mean(map(disk_bytes, cluster.members)) / cases,
+            "written for a case, bytes": mean_of(pids, "io", "wchar") / cases,
+            "thousand ballots or transactions a second": MEMBERS * cases / seconds / 1000,
+            **verify_table(cluster, cases),
         }
+
+
+def await_verdict_ms(cluster: Cluster, case: int) -> float:
+    """The same members always vote, and take turns to cast the deciding ballot."""
+    ballot = {"topic": "t", "subject": f"tx{case}", "vote": CLASSES[0], "odds": 1000}
+    *others, last = (cluster.members[(case + i) % QUORUM] for i in range(QUORUM))
+    for member in others:
+        member.post("/v1/evidence?ack=final", ballot)
+    if random.Random(case).random() < 1 / 2:  # another block, so that the leaders' turns don't keep step with the cases
+        last.post("/v1/evidence?ack=final", ballot | {"subject": f"other{case}"})
+    began = time.monotonic()
+    last.post("/v1/evidence?ack=final", ballot)
+    demands = ("--genesis", cluster.genesis, "--topic", "t", "--one-in", "20", "--expect", CLASSES[0])
+    cluster.run("gate", last.directory, f"tx{case}", *demands)
+    return (time.monotonic() - began) * 1000
+
+
+def run_early(binary: str, cases: int, *, kills: bool) -> Figures:
+    with Cluster(MEMBERS, binary) as cluster:
+        adopt(cluster, "--early")
+        if kills:
+            cluster.members[-1].kill()
+        waits = [await_verdict_ms(cluster, case) for case in range(cases)]
+    return {
+        "deciding ballot to verified verdict, median, ms": statistics.median(waits),
+        "its 99th percentile, ms": statistics.quantiles(waits, n=100, method="inclusive")[-1],
+    }
 
 
 def run_cometbft(program: str) -> Figures:
@@ -118,28 +172,35 @@ def main() -> None:
     parser.add_argument("credimus")
     parser.add_argument("--reference", help="an older binary")
     parser.add_argument("--cometbft", help="its binary: adds its own store, with as many validators")
-    parser.add_argument("--cases", type=int, default=100_000)
+    parser.add_argument("--cases", type=int, help=f"default: {DAY}, or 300 with --early")
+    parser.add_argument("--early", action="store_true")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--order", choices=ORDERS, action="append")
     options = parser.parse_args()
     seen: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
     with tempfile.TemporaryDirectory() as name:
-        write_tables(pathlib.Path(name), options.cases)
-        systems: dict[str, Callable[[], Figures]] = {
-            f"{kind}, {order}": functools.partial(
-                run, binary, pathlib.Path(name), options.cases, ORDERS[order], is_calibrated=kind == "calibrated"
-            )
-            for order in options.order or ORDERS
-            for kind, binary in (("calibrated", options.credimus), ("reference", options.reference))
-            if binary
-        }
+        folder, cases = pathlib.Path(name), options.cases or (300 if options.early else DAY)
+        systems: dict[str, Callable[[], Figures]]
+        if options.early:
+            systems = {
+                kind: functools.partial(run_early, options.credimus, cases, kills=kills)
+                for kind, kills in (("all up", False), ("one killed", True))
+            }
+        else:
+            write_tables(folder, min(cases, DAY))
+            systems = {
+                f"{kind}, {order}": functools.partial(run, binary, folder, cases, ORDERS[order])
+                for order in options.order or ORDERS
+                for kind, binary in (("Credimus", options.credimus), ("reference", options.reference))
+                if binary
+            }
         if options.cometbft:
             systems["CometBFT"] = functools.partial(run_cometbft, options.cometbft)
         for _ in range(options.rounds):
             for system, measure in systems.items():
                 for what, figure in measure().items():
                     seen[what][system].append(figure)
-    groups.print_rounds(f"{MEMBERS} members, {options.cases} cases", options.rounds, seen)
+    groups.print_rounds(f"{MEMBERS} members, {cases} cases", options.rounds, seen)
 
 
 if __name__ == "__main__":

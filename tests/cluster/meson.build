@@ -77,6 +77,7 @@ foreach name, arguments : {
   'marks': [],
   'rule_lists': [],
   'dockets': [],
+  'sealed': [],
   'jury_series': [],
   'true_rounds': [],
   'keys': [],

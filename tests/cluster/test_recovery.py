@@ -44,6 +44,7 @@ KINDS: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
     "number": ({"mode": "number", "decimals": 1, "tolerance": "0.5", "unit": "m", "standing": True}, {"value": "3.1"}),
 }
 READ_AT = time.time_ns() // 1000
+BALLOT = {"topic": "models", "subject": "bygone-image", "vote": "pass", "odds": 90}
 LISTED = {"topic": "threats", "subject": "listed.example", "observation": "feed"}
 TOPICS = {
     "review": {"kind": "jury", "hypotheses": ["pass", "fail"], "secret": True, "window": 86400},
@@ -97,7 +98,9 @@ def forget_some(cluster: Cluster) -> dict[str, str]:
     gone = {"question": asker.ask(title="Forgotten", subject="forgotten.example", **THREAT),
             "label": asker.ask(title="A dodo", hypotheses=["a", "b"], mode="panel", family="dodos")}
     topics = {"panel": {**TOPICS["review"], "secret": False}, "tide": TOPICS["sea"]}
+    topics["models"] = {"kind": "jury", "one_in": 20}
     adopt(cluster, topics)
+    tell_all(cluster, BALLOT)
     for question in gone.values():
         tell_all(cluster, {"question": question, "observation": "first", "llr": "9"})
     tell_all(cluster, {"topic": "panel", "subject": "bygone-case", "vote": "pass"})
@@ -113,7 +116,7 @@ def forget_some(cluster: Cluster) -> dict[str, str]:
         filler = asker.post("/v1/questions", {"title": f"filler {number}", "hypotheses": hypotheses, "mode": "pool"})
         asker.post("/v1/close?ack=committed", {"question": filler["question"]})
     adopt(cluster, topics)  # an export needs their markings
-    assert len(gone) == 4 and all(asker.show(question)["asker"] is None for question in gone.values()), "in the state"
+    assert len(gone) == 5 and all(asker.show(question)["asker"] is None for question in gone.values()), "in the state"
     return gone
 
 
@@ -382,6 +385,8 @@ def expect_whole(group: Group, member: Member, procedure: Procedure) -> None:
     cluster, witness = group.cluster, group.cluster.members[0]
     for each in (member, witness):
         cluster.wait_until(lambda each=each: "incomplete_below" not in each.get("/v1/questions"), "the log is whole")
+    again = member.post("/v1/evidence?atomic=false", [BALLOT, BALLOT | {"vote": "fail"}, BALLOT | {"odds": 91}])
+    assert (again["duplicates"], again["different"]) == (3, 2), again
     member.post("/v1/retract?ack=committed", LISTED)
     assert member.get("/v1/questions?text=listed.example")["questions"][0]["contributors"] == 3
     member.post("/v1/evidence?ack=committed", {**LISTED, "llr": "3"})

@@ -185,6 +185,15 @@ static void note_void(struct request *request, const struct draft *draft, enum s
                       "it did not count: too few members had reported on the observation in time");
 }
 
+/* Also finds one that was sealed, and so has left the state. */
+static bool writes_find_case(const struct request *request, const struct question_id *id,
+                             struct record_belief *ret_belief) {
+    struct index_question question;
+    if (!index_look(request->http->index, id, &question) || !record_belief_is_case(&question.belief)) return false;
+    *ret_belief = question.belief;
+    return true;
+}
+
 /* Also finds a question that this member has only just asked. */
 static bool find_belief(const struct request *request, const struct question_id *id,
                         struct record_belief *ret_belief) {
@@ -193,7 +202,7 @@ static bool find_belief(const struct request *request, const struct question_id 
     uint64_t index;
     if (machine_find_question(machine, id, &index) == STATUS_OK)
         return machine_belief_at(machine, index, ret_belief) == STATUS_OK;
-    return replica_local_belief(replica, id, ret_belief) == STATUS_OK;
+    return writes_find_case(request, id, ret_belief) || replica_local_belief(replica, id, ret_belief) == STATUS_OK;
 }
 
 /* In a standing pool, a member's latest report on an observation counts. */
@@ -219,7 +228,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct dedup_place place;
     const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
-    switch (dedup_find(&request->http->index->dedup, &hashed, &place)) {
+    switch (recall_find(request->http->index, &hashed, &place)) {
     case DEDUP_SAME:
         carry_repeated(request, place.seq);
         s->duplicates++;
@@ -345,7 +354,8 @@ static enum status submit_unless_sealed(struct request *request, struct replica_
     enum status status = index_find(request->http->index, &draft->item.tell.question, &question);
     if (status == STATUS_OK && record_belief_is_round(&question.belief) && question.belief.is_closed)
         return STATUS_QUESTION_CLOSED;
-    return status == STATUS_BUSY ? STATUS_UNAVAILABLE : submit_item(request, now, draft);
+    return status == STATUS_BUSY || status == STATUS_UNAVAILABLE ? STATUS_UNAVAILABLE
+                                                                 : submit_item(request, now, draft);
 }
 
 /* A sensor goes on measuring, and a file has old rows: a further reading in a round is a duplicate, and a late one is
@@ -364,7 +374,7 @@ static enum status submit_in_round(struct request *request, struct replica_time 
     if (status != STATUS_QUESTION_CLOSED && status != STATUS_DUPLICATE_OBSERVATION)
         return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
     const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
-    enum dedup_answer before = dedup_find(&request->http->index->dedup, &hashed, &place);
+    enum dedup_answer before = recall_find(request->http->index, &hashed, &place);
     bool is_second = before != DEDUP_UNKNOWN || status == STATUS_DUPLICATE_OBSERVATION;
     bool skips_second = topic_is_series(terms) || (topic_is_calibrated(terms) && request->may_be_partial);
     if (before == DEDUP_SAME || (is_second && skips_second)) {
@@ -395,6 +405,8 @@ static enum status submit_report(struct request *request, struct replica_time no
     request->submission.skips_late = request->may_be_partial;
     if (joining_is_reopened(request, id)) return STATUS_QUESTION_CLOSED;
     enum status status = submit_item(request, now, draft);
+    struct record_belief sealed;
+    if (status == STATUS_UNKNOWN_QUESTION && writes_find_case(request, id, &sealed)) return STATUS_WANTS_VOTE;
     bool is_late = status == STATUS_UNKNOWN_QUESTION && request->may_be_partial && joining_has_ended(request, id);
     return is_late ? STATUS_QUESTION_CLOSED : status;
 }

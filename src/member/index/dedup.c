@@ -56,9 +56,10 @@ static void dedup_free_table(const struct dedup_table *table) {
     region_give(table->entries, dedup_table_bytes(table));
 }
 
-/* False when memory runs out: then nothing more is remembered. */
-static bool dedup_make_room(struct dedup_table *table) {
-    if (table->count < table->slots / 2) return true;
+/* False when memory runs out: then nothing more is remembered. A generation ends only between requests, so the last one may fill
+ * its table beyond a half. */
+static bool dedup_make_room(struct dedup_table *table, uint32_t generation) {
+    if (table->count < (table->count < generation ? table->slots / 2 : table->slots / 8 * 7)) return true;
     struct dedup_table wider = {.slots = table->slots == 0 ? SLOTS_FIRST : 2 * table->slots};
     wider.entries = region_take(dedup_table_bytes(&wider));
     if (wider.entries == NULL) return false;
@@ -76,10 +77,10 @@ static void dedup_erase_key(struct dedup_table *table, uint64_t key) {
     table->count--;
 }
 
-static void grow_old(struct dedup *dedup) {
-    dedup_free_table(&dedup->old);
-    dedup->old = dedup->young;
-    dedup->young = (struct dedup_table){0};
+static void grow_old(struct dedup_table *young, struct dedup_table *old) {
+    dedup_free_table(old);
+    *old = *young;
+    *young = (struct dedup_table){0};
 }
 
 static void dedup_journal_key(struct dedup *dedup, uint64_t key) {
@@ -95,13 +96,15 @@ static void dedup_journal_key(struct dedup *dedup, uint64_t key) {
 
 void dedup_foresee(const struct dedup *dedup, const struct hashed_item *hashed) {
     const struct dedup_table *table = dedup->passing.count > 0 ? &dedup->passing : &dedup->young;
+    if (hashed->item->kind == ITEM_TELL && hashed->item->tell.odds > 0) table = &dedup->young_ballots;
     if (table->slots > 0) PROBE_FORESEE(dedup_slots(table), dedup_key_of(hashed));
 }
 
 static void dedup_add_to(struct dedup *dedup, struct dedup_table *table, const struct hashed_item *hashed,
                          struct dedup_place place) {
     uint64_t key = dedup_key_of(hashed);
-    if (key == 0 || !dedup_make_room(table)) return;
+    if (key == 0 || !dedup_make_room(table, table == &dedup->young_ballots ? DEDUP_BALLOTS : DEDUP_GENERATION))
+        return;
     struct dedup_entry *entry = entry_of(table, key);
     /* A later item was accepted because the earlier one was refused. */
     if (entry->key == key && entry->place >= dedup_pack_place(place)) return;
@@ -118,8 +121,13 @@ void dedup_add_passing(struct dedup *dedup, const struct hashed_item *hashed, st
     dedup_add_to(dedup, &dedup->passing, hashed, place);
 }
 
+void dedup_add_ballot(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place) {
+    dedup_add_to(dedup, &dedup->young_ballots, hashed, place);
+}
+
 void dedup_remove(struct dedup *dedup, const struct hashed_item *hashed) {
-    struct dedup_table *tables[] = {&dedup->young, &dedup->old, &dedup->passing};
+    struct dedup_table *tables[] = {&dedup->young, &dedup->old, &dedup->passing, &dedup->young_ballots,
+                                    &dedup->old_ballots};
     uint64_t key = dedup_key_of(hashed);
     for (size_t i = 0; key != 0 && i < sizeof tables / sizeof *tables; i++) {
         const struct dedup_entry *entry = dedup_find_entry(tables[i], key);
@@ -129,12 +137,14 @@ void dedup_remove(struct dedup *dedup, const struct hashed_item *hashed) {
 
 void dedup_mark(struct dedup *dedup) {
     dedup->journal_count = 0;
-    if (dedup->young.count >= DEDUP_GENERATION) grow_old(dedup);
+    if (dedup->young.count >= DEDUP_GENERATION) grow_old(&dedup->young, &dedup->old);
+    if (dedup->young_ballots.count >= DEDUP_BALLOTS) grow_old(&dedup->young_ballots, &dedup->old_ballots);
 }
 
 void dedup_rewind(struct dedup *dedup) {
     for (size_t i = 0; i < dedup->journal_count; i++) {
         dedup_erase_key(&dedup->young, dedup->journal[i]);
+        dedup_erase_key(&dedup->young_ballots, dedup->journal[i]);
         dedup_erase_key(&dedup->passing, dedup->journal[i]);
     }
     dedup->journal_count = 0;
@@ -155,8 +165,9 @@ static void dedup_sift(struct dedup_table *table, uint64_t first_place) {
 }
 
 void dedup_forget_before(struct dedup *dedup, uint64_t seq) {
-    dedup_sift(&dedup->young, dedup_pack_place((struct dedup_place){seq, 0}));
-    dedup_sift(&dedup->old, dedup_pack_place((struct dedup_place){seq, 0}));
+    struct dedup_table *tables[] = {&dedup->young, &dedup->old, &dedup->young_ballots, &dedup->old_ballots};
+    for (size_t i = 0; i < sizeof tables / sizeof *tables; i++)
+        dedup_sift(tables[i], dedup_pack_place((struct dedup_place){seq, 0}));
 }
 
 void dedup_forget_passing(struct dedup *dedup, uint64_t seq) {
@@ -172,7 +183,8 @@ void dedup_refused(struct dedup *dedup, struct dedup_place place) {
 }
 
 static const struct dedup_entry *dedup_look_up(const struct dedup *dedup, uint64_t key) {
-    const struct dedup_table *tables[] = {&dedup->old, &dedup->young, &dedup->passing};
+    const struct dedup_table *tables[] = {&dedup->old, &dedup->young, &dedup->passing, &dedup->old_ballots,
+                                          &dedup->young_ballots};
     const struct dedup_entry *entry = NULL;
     for (size_t i = 0; key != 0 && i < sizeof tables / sizeof *tables; i++) {
         const struct dedup_entry *found = dedup_find_entry(tables[i], key);
@@ -201,6 +213,8 @@ void dedup_free(struct dedup *dedup) {
     dedup_free_table(&dedup->young);
     dedup_free_table(&dedup->old);
     dedup_free_table(&dedup->passing);
+    dedup_free_table(&dedup->young_ballots);
+    dedup_free_table(&dedup->old_ballots);
     free(dedup->journal);
     *dedup = (struct dedup){0};
 }

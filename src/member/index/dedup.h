@@ -3,7 +3,8 @@
  *
  * Only a help: what was said is in the lane, and who may say what is the replica's to judge. What is not remembered
  * is merely refused as a second one. The newest DEDUP_GENERATION items are remembered, and up to as many before them,
- * but none that the ledger's history has dropped. A **passing** item is refused only until it is executed, so it may go then. */
+ * but none that the ledger's history has dropped. A **passing** item is refused only until it is executed, so it may go then.
+ * Ballots have small generations of their own, since their cases tell of the older ones (recall_find). */
 #ifndef INDEX_DEDUP_H
 #define INDEX_DEDUP_H
 
@@ -16,6 +17,7 @@
 
 /* 24 bytes each, in two half-full tables: at most 100 MB, allocated as they fill. */
 #define DEDUP_GENERATION (UINT32_C(1) << 20)
+#define DEDUP_BALLOTS    (UINT32_C(1) << 17)
 enum { DEDUP_REFUSED_SLOTS = 8192 };
 
 /* An item's position in this member's lane; above 0. */
@@ -47,6 +49,8 @@ struct dedup {
     struct dedup_table young;
     struct dedup_table old;
     struct dedup_table passing;
+    struct dedup_table young_ballots;
+    struct dedup_table old_ballots;
     uint64_t *journal; /* keys added since dedup_mark */
     size_t journal_count;
     size_t journal_capacity;
@@ -59,6 +63,7 @@ bool dedup_remembers(enum item_kind kind);
 /* Records an item's position. Ignores other kinds. */
 void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
 void dedup_add_passing(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
+void dedup_add_ballot(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
 /* The item, in these words, will never be executed. */
 void dedup_remove(struct dedup *dedup, const struct hashed_item *hashed);
 /* Sets the point to rewind to. */

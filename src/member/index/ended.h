@@ -1,5 +1,6 @@
 /* Ended questions and closed families that have left the state. index.db keeps the place of each verdict or calibration in
- * the log, and a question's last belief, until retention drops it or the id or the name is used again. */
+ * the log, and a question's last belief, until retention drops it or the id or the name is used again. From
+ * RULES_DOCKETS on, a calibrated jury's cases go to index/sealed.h instead. */
 #ifndef INDEX_ENDED_H
 #define INDEX_ENDED_H
 

@@ -76,8 +76,13 @@ bool follow_has_ended(struct index *index) {
     return follower->has_ended;
 }
 
+static void follow_supersede(struct index *index, const struct question_id *id, int64_t number, bool is_listed) {
+    if (follow_has_ended(index)) ended_supersede(&index->catalog, id, number, is_listed);
+    if (is_listed) sealed_drop(&index->sealed, id, number);
+}
+
 static void follow_add_row(struct index *index, const struct catalog_row *row, const struct record_belief *belief) {
-    if (follow_has_ended(index)) ended_supersede(&index->catalog, &row->id, row->number, belief->mode == MODE_POOL);
+    follow_supersede(index, &row->id, row->number, belief->mode == MODE_POOL);
     catalog_replace(&index->catalog, NULL, row);
 }
 
@@ -97,9 +102,11 @@ static bool follow_refresh(void *context, struct catalog_row *row) {
 static void follow_write(struct index *index, const struct follow_change *change) {
     struct index_question question;
     struct catalog_row old, row;
+    struct sealed_case sealed;
     bool is_known = catalog_get(&index->catalog, change->number, &old);
     if (!follow_look(index, change, &question)) {
-        if (is_known) catalog_replace(&index->catalog, &old, NULL);
+        bool lacks_leaf = sealed_find(&index->sealed, &change->id, &sealed) && sealed.number == change->number;
+        if (is_known && !lacks_leaf) catalog_replace(&index->catalog, &old, NULL);
         return;
     }
     row.number = change->number;
@@ -109,6 +116,22 @@ static void follow_write(struct index *index, const struct follow_change *change
         catalog_replace(&index->catalog, &old, &row);
     else
         follow_add_row(index, &row, &question.belief);
+}
+
+/* Under older rules a member may go back to a release that looks for cases in index/ended.h. */
+static bool follow_is_sealed_case(const struct index *index, const struct record_belief *belief) {
+    return record_belief_is_case(belief) && belief->is_closed &&
+           machine_roster(index_machine(index))->rules >= RULES_DOCKETS;
+}
+
+/* It is not queued, since its record would then have to be read from the log. */
+static void follow_write_case(struct index *index, const struct record_belief *belief, struct sealed_case sealed,
+                              bool has_left) {
+    struct catalog_row old, row;
+    row.number = sealed.number;
+    catalog_describe(belief, false, &row);
+    catalog_replace(&index->catalog, catalog_get(&index->catalog, row.number, &old) ? &old : NULL, &row);
+    if (has_left) sealed_put(&index->sealed, &row, sealed.leaf);
 }
 
 /* Hearing of blocks. */
@@ -134,6 +157,9 @@ static void follow_keep_ended(struct index *index, const struct machine_question
 /* A round with the id of one that was sealed before. It gets no row, and is not kept. */
 static bool follow_is_hidden(struct index *index, const struct machine_change *change) {
     struct index_question sealed;
+    struct sealed_case first;
+    if (record_belief_is_round(change->belief) && sealed_find(&index->sealed, &change->belief->question, &first))
+        return first.number != (int64_t)change->question.number || !change->belief->is_closed;
     return ended_is_once(change->belief) && follow_has_ended(index) &&
            ended_get_first(&index->store, change->belief, change->question.verdict_leaf, index->record, &sealed);
 }
@@ -150,7 +176,7 @@ static void follow_note_deferred(struct index *index, const struct question_id *
     index->store.position.unswept_rows += is_gone;
     if (is_gone || number < index->follower.newest) return;
     index->follower.newest = number;
-    if (follow_has_ended(index)) ended_supersede(&index->catalog, id, number, true);
+    follow_supersede(index, id, number, true);
 }
 
 static void follow_note_row(struct index *index, const struct machine_change *change, bool is_gone) {
@@ -181,7 +207,13 @@ void follow_note(struct index *index, const struct machine_change *change, uint6
     bool is_hidden = follow_is_hidden(index, change), is_gone = question->is_forgotten || is_hidden;
     if (!is_gone && index->follower.has_room && !record_belief_is_case(belief))
         timeline_add(&index->timeline, question->number, belief, machine_time_us(index_machine(index)));
-    mentions_changed(index, &belief->question, (int64_t)question->number);
+    (record_belief_is_case(belief) ? mentions_case_changed : mentions_changed)(index, &belief->question,
+                                                                               (int64_t)question->number);
+    if (!is_hidden && follow_is_sealed_case(index, belief) && question->verdict_leaf > 0) {
+        follow_write_case(index, belief, (struct sealed_case){(int64_t)question->number, question->verdict_leaf},
+                          is_gone);
+        return;
+    }
     follow_note_row(index, change, is_gone);
     if (!is_gone) pruning_spare(&index->pruning, (int64_t)question->number);
     follow_note_prefix(index, belief);
@@ -346,7 +378,10 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
         position->unread_time_us = state.time_us;
         return state.height >= position->kept_from;
     }
-    if (record_belief_read(bytes, &kind, &ended.belief) != STATUS_OK) {
+    uint8_t record[RECORD_BELIEF_BYTES_MAX]; /* index_look may read another leaf */
+    struct writer copy = writer_of(record, sizeof record);
+    writer_put(&copy, bytes.data, bytes.bytes);
+    if (record_belief_read(writer_slice(&copy), &kind, &ended.belief) != STATUS_OK) {
         ended_put_family(&index->store, leaf, bytes);
         return true;
     }
@@ -354,6 +389,12 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
     if (index_look(index, &ended.belief.question, &known) &&
         (!ended_is_once(&known.belief) || (!record_belief_is_open(&known.belief) && known.verdict_leaf <= leaf)))
         return true;
+    sealed_drop(&index->sealed, &ended.belief.question, INT64_MAX);
+    if (follow_is_sealed_case(index, &ended.belief)) {
+        follow_supersede(index, &ended.belief.question, INT64_MAX, true);
+        follow_write_case(index, &ended.belief, (struct sealed_case){ended.number, leaf}, true);
+        return true;
+    }
     ended_put(&index->catalog, &ended);
     index->follower.knows_ended = false;
     follow_write(index, &(struct follow_change){ended.number, ended.belief.question});
@@ -438,6 +479,7 @@ static void follow_commit_now(struct index *index) {
     struct follower *follower = &index->follower;
     if (machine_height(index_machine(index)) > index->durable_height || !index_has_room(index)) return;
     index_flush_timeline(index);
+    sealed_settle(&index->sealed);
     catalog_settle(&index->catalog);
     store_commit(&index->store);
     follower->is_dirty = false;

@@ -55,7 +55,8 @@ static void index_prefer_sealed(struct index *index, struct index_question *ques
         *question = sealed;
 }
 
-bool index_look(struct index *index, const struct question_id *id, struct index_question *ret_question) {
+static bool index_look_outside_log(struct index *index, const struct question_id *id,
+                                   struct index_question *ret_question) {
     const struct machine *machine = index_machine(index);
     uint64_t at;
     if (machine_find_question(machine, id, &at) == STATUS_OK) {
@@ -69,6 +70,47 @@ bool index_look(struct index *index, const struct question_id *id, struct index_
         return true;
     }
     return follow_has_ended(index) && ended_get(&index->store, id, index->record, ret_question);
+}
+
+/* The state's record lacked the docket's entry. */
+static enum status index_read_case(struct index *index, const struct question_id *id,
+                                   struct index_question *ret_question) {
+    struct writer copy = writer_of(index->record, sizeof index->record);
+    struct sealed_case sealed;
+    enum record_kind kind;
+    struct slice bytes;
+    if (!sealed_find(&index->sealed, id, &sealed)) return STATUS_NOT_FOUND;
+    TRY(index->source.leaf(index->source.context, sealed.leaf, &bytes));
+    writer_put(&copy, bytes.data, bytes.bytes);
+    TRY(record_belief_read(writer_slice(&copy), &kind, &ret_question->belief));
+    ret_question->belief.later = (struct later_fields){0};
+    ret_question->number = sealed.number;
+    ret_question->verdict_leaf = sealed.leaf;
+    ret_question->is_own = false;
+    ret_question->ended_us = ret_question->belief.verdict_time_us;
+    return STATUS_OK;
+}
+
+/* A sealed case comes before a later round with its id. STATUS_NOT_FOUND, or the ledger's errors. */
+static enum status index_read(struct index *index, const struct question_id *id,
+                              struct index_question *ret_question) {
+    bool is_found = index_look_outside_log(index, id, ret_question);
+    if (is_found && !record_belief_is_round(&ret_question->belief)) return STATUS_OK;
+    enum status status = index_read_case(index, id, ret_question);
+    return is_found && status == STATUS_NOT_FOUND ? STATUS_OK : status;
+}
+
+bool index_look(struct index *index, const struct question_id *id, struct index_question *ret_question) {
+    return index_read(index, id, ret_question) == STATUS_OK;
+}
+
+bool index_look_number(struct index *index, const struct question_id *id, int64_t *ret_number) {
+    struct index_question question;
+    struct sealed_case sealed;
+    bool is_sealed = sealed_find(&index->sealed, id, &sealed);
+    if (!is_sealed && !index_look_outside_log(index, id, &question)) return false;
+    *ret_number = is_sealed ? sealed.number : question.number;
+    return true;
 }
 
 /* Before rules 5 nothing leaves the state. */
@@ -88,7 +130,8 @@ bool index_lacks_past(struct index *index) {
 }
 
 enum status index_find(struct index *index, const struct question_id *id, struct index_question *ret_question) {
-    if (index_look(index, id, ret_question)) return STATUS_OK;
+    enum status status = index_read(index, id, ret_question);
+    if (status != STATUS_NOT_FOUND) return status == STATUS_OK ? STATUS_OK : STATUS_UNAVAILABLE;
     return index_is_sure(index) ? STATUS_UNKNOWN_QUESTION : STATUS_BUSY;
 }
 
@@ -162,6 +205,7 @@ struct index *index_open(const struct index_source *source, const char *director
     index->source = *source;
     index->self = source->self;
     index->catalog.store = &index->store;
+    index->sealed.catalog = &index->catalog;
     index->provisional = (struct priority_queue){.entry_bytes = sizeof(uint64_t), .is_above = index_is_lower_leaf};
     sidecar_init(&index->timeline, &timeline_layout, directory);
     sidecar_init(&index->publisher.collection, &collection_layout, directory);

@@ -16,6 +16,7 @@
 #include "index/moves.h"
 #include "index/pruning.h"
 #include "index/publisher.h"
+#include "index/sealed.h"
 #include "publish/filter.h"
 #include "replica/replica.h"
 
@@ -53,6 +54,7 @@ struct index {
     int64_t flushed_changes;
     struct index_store store;
     struct catalog catalog;
+    struct sealed sealed;
     struct follower follower;
     struct pruning pruning;
     struct priority_queue provisional;       /* the leaves of final verdicts that no certificate covers yet */
@@ -117,11 +119,13 @@ void index_drop_caches(struct index *index);
 uint64_t index_used_bytes(struct index *index);
 
 /* A question of the state, or an ended one that has left it; its texts are valid until the next call or execution. STATUS_UNKNOWN_QUESTION, or STATUS_BUSY if that can't be
- * told before the index is rebuilt. */
+ * told before the index is rebuilt; STATUS_UNAVAILABLE while its leaf is damaged. It may read the ledger, which ends what was borrowed from that. */
 enum status index_find(struct index *index, const struct question_id *id,
                        struct index_question *ret_question) MUST_USE;
 /* The same, as far as it is known. */
 bool index_look(struct index *index, const struct question_id *id, struct index_question *ret_question);
+/* Its number alone, without reading the ledger. */
+bool index_look_number(struct index *index, const struct question_id *id, int64_t *ret_number);
 /* The leaf of an ended question's verdict. As index_find, or STATUS_TOO_EARLY. */
 enum status index_find_verdict(struct index *index, const struct question_id *id, uint64_t *ret_leaf) MUST_USE;
 /* Likewise a family, or STATUS_UNKNOWN_FAMILY. One that has left the state has the owner MEMBERS_MAX, and its texts are
@@ -151,6 +155,8 @@ bool index_lacks_past(struct index *index);
 void recall_start(struct index *index);
 /* An item was submitted. */
 void recall_submitted(struct index *index, const struct hashed_item *hashed, struct dedup_place place);
+/* As dedup_find. An older ballot is looked up in its case, and its place is given as the lane's last executed batch. */
+enum dedup_answer recall_find(struct index *index, const struct hashed_item *hashed, struct dedup_place *ret_place);
 /* These items of an own batch were executed. */
 void recall_executed(struct index *index, uint64_t seq, const struct item *items, uint32_t count);
 /* True while there is more. */

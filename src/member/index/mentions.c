@@ -46,8 +46,8 @@ static void mentions_add(struct mentions *mentions, const struct question_id *id
         CHECK(block != NULL);
         mentions->block = block;
     }
-    *recent = (uint32_t)mentions->count;
-    mentions->block[mentions->count++] = (struct mention){*id, batch};
+    mentions->block[mentions->count] = (struct mention){*id, batch, *recent};
+    *recent = (uint32_t)mentions->count++;
 }
 
 void mentions_note(struct mentions *mentions, struct store_lane_place batch, const struct item *items,
@@ -76,6 +76,22 @@ void mentions_changed(struct index *index, const struct question_id *id, int64_t
     mentions->next = at + 1;
 }
 
+/* The walk is bounded, since ids can be made to share a slot. What it misses is looked up at the end of the block. */
+void mentions_case_changed(struct index *index, const struct question_id *id, int64_t number) {
+    struct mentions *mentions = &index->mentions;
+    const uint32_t *recent = mentions_recent(mentions, id);
+    for (size_t at = *recent, end = mentions->count, steps = 0; at < end && steps < MEMBERS_MAX; steps++) {
+        struct mention *mention = &mentions->block[at];
+        if (mentions_recent(mentions, &mention->id) != recent) return;
+        if (mentions_is_at(mentions, at, id)) {
+            mentions_put(&index->store, number, mention->batch);
+            mention->batch.seq = 0;
+        }
+        end = at;
+        at = mention->earlier;
+    }
+}
+
 void mentions_free(struct mentions *mentions) {
     free(mentions->block);
     mentions->block = NULL;
@@ -94,10 +110,14 @@ void mentions_end_block(struct index *index) {
     const struct machine *machine = index_machine(index);
     for (size_t i = 0; i < index->mentions.count; i++) {
         const struct mention *mention = &index->mentions.block[i];
+        struct sealed_case sealed;
         uint64_t at;
         if (i % MENTIONS_GROUP == 0) mentions_foresee(machine, &index->mentions, i);
-        if (mention->batch.seq != 0 && machine_find_question(machine, &mention->id, &at) == STATUS_OK)
+        if (mention->batch.seq == 0) continue;
+        if (machine_find_question(machine, &mention->id, &at) == STATUS_OK)
             mentions_put(&index->store, (int64_t)machine_glance(machine, at).number, mention->batch);
+        else if (sealed_find(&index->sealed, &mention->id, &sealed))
+            mentions_put(&index->store, sealed.number, mention->batch);
     }
     mentions_free(&index->mentions);
 }
@@ -107,8 +127,8 @@ void mentions_end_block(struct index *index) {
 /* A question that the catalog doesn't have yet gets its row later. */
 static void mentions_read_item(struct index *index, const struct item *item, struct store_lane_place batch) {
     const struct question_id *id = mentions_question_of(item);
-    struct index_question question;
-    if (id != NULL && index_look(index, id, &question)) mentions_put(&index->store, question.number, batch);
+    int64_t number;
+    if (id != NULL && index_look_number(index, id, &number)) mentions_put(&index->store, number, batch);
 }
 
 /* Returns the work done; 0 if the batch is damaged, and has to be tried again once it is repaired. */

@@ -15,6 +15,7 @@ enum { MENTIONS_RECENT = 1 << 15 };
 struct mention {
     struct question_id id;
     struct store_lane_place batch;
+    uint32_t earlier; /* what `recent` had before it */
 };
 
 /* All zeros to begin with. */
@@ -36,6 +37,8 @@ void mentions_note(struct mentions *mentions, struct store_lane_place batch, con
                    uint32_t count);
 /* The block has changed this question. That spares looking it up again at its end. */
 void mentions_changed(struct index *index, const struct question_id *id, int64_t number);
+/* The same for a case, which many members mention in one block. */
+void mentions_case_changed(struct index *index, const struct question_id *id, int64_t number);
 void mentions_end_block(struct index *index);
 /* Reads a portion of the old batches. True while there is more. */
 bool mentions_read_old(struct index *index);

@@ -44,7 +44,10 @@ void pruning_forget(struct index *index, uint64_t base, uint64_t time_us) {
 /* A verdict that is dropped lapses for subscribers. */
 static bool pruning_drop_ended(struct index *index) {
     for (unsigned i = 0; i < PRUNING_PORTION; i++) {
-        if (!ended_drop_below(&index->catalog, index->store.position.kept_from)) return false;
+        if (sealed_drop_below(&index->sealed, index->store.position.kept_from))
+            i += SHELF_ROWS;
+        else if (!ended_drop_below(&index->catalog, index->store.position.kept_from))
+            return false;
         index->store.position.forgotten_height = machine_height(index_machine(index));
     }
     return true;

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "index/docket_search.h"
 #include "index/index.h"
 #include "machine/topic_reads.h"
 
@@ -17,10 +18,49 @@ enum { RECALL_PASSING_MIN = 4096 };
 static void recall_add(struct index *index, const struct hashed_item *hashed, struct dedup_place place) {
     const struct item *item = hashed->item;
     struct machine_topic topic;
-    bool is_passing = item->kind == ITEM_TELL && item->tell.subject.text.bytes > 0 &&
-                      machine_find_topic(index_machine(index), item->tell.subject.topic, &topic) == STATUS_OK &&
-                      topic_is_list(&topic.record.terms);
-    (is_passing ? dedup_add_passing : dedup_add)(&index->dedup, hashed, place);
+    bool has_topic = item->kind == ITEM_TELL && item->tell.subject.text.bytes > 0 &&
+                     machine_find_topic(index_machine(index), item->tell.subject.topic, &topic) == STATUS_OK;
+    if (has_topic && topic_is_calibrated(&topic.record.terms))
+        dedup_add_ballot(&index->dedup, hashed, place);
+    else
+        (has_topic && topic_is_list(&topic.record.terms) ? dedup_add_passing : dedup_add)(&index->dedup, hashed,
+                                                                                          place);
+}
+
+/* This member's ballot on a case, whether that is sealed or open. */
+static bool recall_ballot(struct index *index, const struct question_id *id, struct docket_ballot *ret_ballot) {
+    struct index_question question;
+    struct machine_round round;
+    struct docket_case sealed;
+    uint64_t at;
+    if (!index_look(index, id, &question) || !record_belief_is_case(&question.belief)) return false;
+    if (!question.belief.is_closed) {
+        MUST(machine_find_question(index_machine(index), id, &at));
+        if (!machine_round(index_machine(index), at, &round) || !member_set_has(&round.heard, index->self))
+            return false;
+        *ret_ballot =
+            (struct docket_ballot){index->self, (int32_t)round.values[index->self], round.odds[index->self]};
+        return true;
+    }
+    if (docket_read(&index->source, question.verdict_leaf, &sealed) != STATUS_OK) return false;
+    for (uint32_t i = 0; i < sealed.entry.ballots_count; i++) {
+        *ret_ballot = sealed.entry.ballots[i];
+        if (ret_ballot->member == index->self) return true;
+    }
+    return false;
+}
+
+enum dedup_answer recall_find(struct index *index, const struct hashed_item *hashed, struct dedup_place *ret_place) {
+    const struct item_tell *tell = &hashed->item->tell;
+    enum dedup_answer answer = dedup_find(&index->dedup, hashed, ret_place);
+    struct docket_ballot ballot;
+    struct replica_lane lane;
+    if (answer != DEDUP_UNKNOWN || hashed->item->kind != ITEM_TELL || !tell->is_value ||
+        !recall_ballot(index, &tell->question, &ballot))
+        return answer;
+    replica_lane(index_replica(index), index->self, &lane);
+    *ret_place = (struct dedup_place){lane.committed_seq, 0};
+    return ballot.vote == tell->loglik[0] && ballot.odds == tell->odds ? DEDUP_SAME : DEDUP_DIFFERENT;
 }
 
 /* Only when there are twice as many as it has left, so that a long queue is not sifted over and over. */

@@ -1,4 +1,4 @@
-foreach name : ['collection', 'dedup', 'moves', 'runs', 'search', 'store', 'timeline']
+foreach name : ['collection', 'dedup', 'moves', 'runs', 'sealed', 'search', 'store', 'timeline']
   test(name, executable('test_index_' + name, 'test_' + name + '.c', dependencies: [index_dep, cmocka]), suite: 'index')
 endforeach
 test('index list_changes',

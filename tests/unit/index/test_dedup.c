@@ -167,8 +167,30 @@ static void passing_item_is_known_until_it_is_executed(void **state) {
     free(dedup);
 }
 
+/* No request ends exactly with a generation. */
+static void ballots_take_level_memory(void **state) {
+    static struct dedup dedup;
+    static struct dedup_test_said said;
+    enum { BALLOTS = 2 * DEDUP_BALLOTS + 5000 };
+    struct dedup_place place;
+    char name[16];
+    (void)state;
+    for (uint32_t i = 0; i < BALLOTS; i++) {
+        if (i % 1000 == 0) dedup_mark(&dedup);
+        (void)snprintf(name, sizeof name, "%" PRIu32, i);
+        dedup_test_say(ITEM_TELL, name, 1, &said);
+        dedup_add_ballot(&dedup, &said.hashed, (struct dedup_place){1 + i, 0});
+        assert_true(dedup.young_ballots.slots / 2 <= DEDUP_BALLOTS);
+    }
+    (void)snprintf(name, sizeof name, "%" PRIu32, BALLOTS - DEDUP_BALLOTS);
+    assert_int_equal(dedup_test_find(&dedup, ITEM_TELL, name, 1, &place), DEDUP_SAME);
+    assert_int_equal(dedup_test_find(&dedup, ITEM_TELL, "0", 1, &place), DEDUP_UNKNOWN);
+    dedup_free(&dedup);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(ballots_take_level_memory),
         cmocka_unit_test(said_once_then_known_by_its_words),
         cmocka_unit_test(passing_item_is_known_until_it_is_executed),
         cmocka_unit_test(refused_when_executed_then_as_if_not_said),

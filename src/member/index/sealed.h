@@ -1,0 +1,51 @@
+/* A calibrated jury seals millions of cases, and each leaves the state at once. The log has its record and the catalog its row, so
+ * the index only has to lead from its id to those. Ids are random, and a table keyed by them would write a page for each.
+ *
+ * So they are in a buffer tree. A node is a page of entries. New ones go into the root, and a full node hands all of its
+ * own down to its 16 children, by the next digit of their ids. A search reads one node on each level. An entry counts only while the
+ * catalog has its row, so deleting the row deletes the case. */
+#ifndef INDEX_SEALED_H
+#define INDEX_SEALED_H
+
+#include "index/catalog.h"
+
+/* An entry has three fields: the start of the id, the number and the leaf. */
+enum { SEALED_FIELD_BYTES = 6, SEALED_ENTRY_BYTES = 3 * SEALED_FIELD_BYTES, SEALED_NODE_ENTRIES = 220 };
+enum { SEALED_ABSENT_SLOTS = 1 << 16 };
+
+struct sealed_case {
+    int64_t number; /* as in struct catalog_row */
+    uint64_t leaf;
+};
+
+struct sealed_node {
+    size_t count;
+    uint8_t entries[SEALED_NODE_ENTRIES][SEALED_ENTRY_BYTES];
+};
+
+/* All zeros but the catalog to begin with. */
+struct sealed {
+    struct catalog *catalog;
+    uint64_t loaded; /* one more than the store's renewals when the root was read */
+    bool is_changed;
+    struct sealed_node root; /* empty only if the tree is */
+    /* For retention: from this leaf on, the block has sealed cases on this shelf. This is the last such mark. */
+    struct sealed_mark {
+        int64_t leaf, height, shelf;
+    } mark;
+    /* A new case is looked for when it is voted on, opened and sealed. These starts of ids, plus one, have no entry. */
+    uint64_t absent[SEALED_ABSENT_SLOTS];
+};
+
+/* Leaves the ledger alone, so what is borrowed from that stays valid. */
+bool sealed_find(struct sealed *sealed, const struct question_id *id, struct sealed_case *ret_case);
+/* The catalog has the row. Nothing happens if a case with its id is kept already. */
+void sealed_put(struct sealed *sealed, const struct catalog_row *row, uint64_t leaf);
+/* Drops the case with this id and its row, if its number is below this one. */
+void sealed_drop(struct sealed *sealed, const struct question_id *id, int64_t below);
+/* Drops up to a shelf of the cases that were sealed below this height. False if there are none. */
+bool sealed_drop_below(struct sealed *sealed, uint64_t height);
+/* Writes the root; call it before a commit. */
+void sealed_settle(struct sealed *sealed);
+
+#endif
