@@ -205,6 +205,7 @@ class Asked(Struct):
     """The answer to an ask."""
 
     question: str
+    warning: str | None = None
 
 
 class Page(Struct):

@@ -5,6 +5,7 @@ import math
 import operator
 import re
 import time
+import warnings
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from datetime import datetime
@@ -149,7 +150,10 @@ class Member:
             "family": family,
             "canary": _label(canary),
         } | {name: exact(seconds(duration)) for name, duration in durations.items() if duration is not None}
-        return decode(self._connection.fetch("/v1/questions", {"ack": ack}, given(fields)), Asked).question
+        asked = decode(self._connection.fetch("/v1/questions", {"ack": ack}, given(fields)), Asked)
+        if one_in is not None and asked.warning:
+            warnings.warn(asked.warning, stacklevel=2)
+        return asked.question
 
     def tell(
         self,

@@ -36,7 +36,7 @@ def verify(cluster: Cluster, question: str, *demands: str, expect: int = 0) -> s
 
 
 def propose(cluster: Cluster, *change: str) -> None:
-    for member in cluster.members[:3]:
+    for member in cluster.members[:-1]:
         cluster.run("member", "propose", member.directory, *change)
 
 
@@ -109,6 +109,64 @@ def the_verdict_outlasts_the_state(cluster: Cluster, old: str) -> None:
     answer = last.post("/v1/evidence?atomic=false&ack=final", rows(old, many[-1], many[0]))
     assert (answer["accepted"], answer["late"]) == (1, 2), answer
 
+
+def asking_again_outlasts_a_member(cluster: Cluster) -> None:
+    def again(subject: str) -> tuple[str, str]:
+        return ask(cluster, subject, "--one-in", "99")
+
+    running, ended, split = (again(subject)[0] for subject in ("running", "ended", "split"))
+    own = cluster.members[0].ask(**WORN, one_in=99)
+    cluster.members[3].tell_lines(rows(ended), "final")
+    decide(cluster, ended)
+    propose(cluster, "remove", "m4")
+    cluster.wait_until(lambda: all(m.status()["heads"] == 4 for m in cluster.members[:4]), "m4 has left")
+    cluster.members.pop().kill()
+    second, said = again("split")
+    assert second != split and split in said, said
+    decide(cluster, second)
+    propose(cluster, "rules", "10")
+    cluster.wait_until(lambda: all(m.status()["rules"] == 10 for m in cluster.members), "the rules change")
+    assert again("split")[0] == second and again("running")[0] == running
+    assert cluster.members[0].ask(**WORN, one_in=99) == own
+    question, said = again("ended")
+    assert question == ended and "decided: yes" in said, said
+
+    alike, said = ask(cluster, "running", "--one-in", "99", "--deadline", "1h")
+    assert running[:12] in said, said
+    cluster.members[3].tell_lines(rows(alike), "final")
+    cluster.settle()
+    said = cluster.run("show", cluster.members[0].directory, "running", expect=1)
+    assert "[open, 1 reporting, deadline 3600 s]" in said, said
+    decide(cluster, running)
+    verify(cluster, "running", "--one-in", "99", "--question", running)
+
+
+def a_question_of_fewer_members_is_only_named(cluster: Cluster) -> None:
+    few = ask(cluster, "few", "--one-in", "99")[0]
+    for heads in (4, 3):
+        assert ask(cluster, "few", "--one-in", "99")[0] == few
+        propose(cluster, "remove", f"m{heads}")
+        cluster.wait_until(lambda n=heads: all(m.status()["heads"] == n for m in cluster.members[:n]), "it has left")
+        cluster.members.pop().kill()
+    second, said = ask(cluster, "few", "--one-in", "99")
+    assert second != few and few in said and "too few of today's members" in said, said
+
+
+def a_lapsed_question_is_asked_again(cluster: Cluster) -> None:
+    first = cluster.members[0]
+    before = first.status()["questions"]
+    for _ in range(2):
+        asked = first.post("/v1/questions", WORN | {"subject": "lonely", "one_in": 99, "deadline": 0.3})
+        assert not asked["exists"] and first.tell_lines(rows(asked["question"]), "committed")["accepted"] == 1
+        cluster.wait_until(lambda: first.status()["questions"] == before, "it lapses")
+
+
+with Cluster(5) as group:
+    a_question_of_fewer_members_is_only_named(group)
+
+with Cluster(5, rules=9) as group:
+    asking_again_outlasts_a_member(group)
+    a_lapsed_question_is_asked_again(group)
 
 with Cluster(4, rules=8) as group:
     the_move_keeps_every_answer(group)

@@ -12,7 +12,7 @@
 /* How well a text matches a question; only the best matches count. A whole title ties with an id and with a subject. */
 enum question_match { FIT_NONE, FIT_PART, FIT_ID, FIT_SUBJECT, FIT_TITLE, FITS };
 
-enum { NAMED_MAX = 5, LINE_BYTES = 160, LIMIT = 1000 };
+enum { NAMED_MAX = 5, LINE_BYTES = 224, LIMIT = 1000 };
 
 struct question_search {
     const char *text;
@@ -25,7 +25,8 @@ struct question_search {
     char title[TITLE_BYTES_MAX + 1];
     char decided[QUESTION_TEXT_BYTES];
     uint64_t decided_count;
-    uint64_t open_count;
+    uint64_t open_count; /* that may have no honest report */
+    bool has_strays;     /* some have reports all the same */
 };
 
 /* Whether the title has the subject as a word of its own, as in "Is 192.0.2.1 hostile?". */
@@ -63,6 +64,10 @@ static enum question_match question_fit_words(const struct question_search *sear
                                                                                                         : FIT_NONE;
 }
 
+static bool question_is_ownerless(const json_t *belief) {
+    return json_is_true(json_object_get(json_object_get(belief, "promise"), "ownerless"));
+}
+
 static void question_search_count(struct question_search *search, enum question_match fit, const json_t *belief) {
     const char *id = reply_text(belief, "question", ""), *title = reply_text(belief, "title", "?");
     const char *subject = reply_text(belief, "subject", title);
@@ -76,6 +81,10 @@ static void question_search_count(struct question_search *search, enum question_
         (void)snprintf(line, LINE_BYTES, "%.12s  %.100s (in %.32s)", id, title, reply_text(belief, "topic", ""));
     else
         (void)snprintf(line, LINE_BYTES, "%.12s  %.140s", id, title);
+    if (question_is_ownerless(belief))
+        (void)snprintf(line + strlen(line), LINE_BYTES - strlen(line), " [%.9s, %lld reporting, deadline %.9g s]",
+                       reply_text(belief, "status", "?"), reply_whole(belief, "contributors"),
+                       json_number_value(json_object_get(json_object_get(belief, "terms"), "deadline")));
     screen_clean(line);
 }
 
@@ -84,7 +93,9 @@ static void question_search_note_round(struct question_search *search, const jso
     const char *title = reply_text(belief, "title", ""), *status = reply_text(belief, "status", "");
     if (search->title[0] == '\0') (void)snprintf(search->title, sizeof search->title, "%s", title);
     if (strcmp(title, search->title) != 0 || reply_text(belief, "topic", NULL) != NULL) return;
-    search->open_count += strcmp(status, "open") == 0 && reply_whole(belief, "contributors") == 0;
+    long long liars = question_is_ownerless(belief) ? reply_whole(json_object_get(belief, "promise"), "liars") : 0;
+    search->has_strays |= strcmp(status, "open") == 0 && reply_whole(belief, "contributors") > 0;
+    search->open_count += strcmp(status, "open") == 0 && reply_whole(belief, "contributors") <= liars;
     if (strcmp(status, "decided") != 0) return;
     search->decided_count++;
     (void)snprintf(search->decided, sizeof search->decided, "%s", reply_text(belief, "question", ""));
@@ -92,9 +103,12 @@ static void question_search_note_round(struct question_search *search, const jso
 
 /* Merely asking again must not hide the one verdict that there is to certify. */
 static void question_search_prefer_verdict(struct question_search *search) {
-    if (search->decided_count != 1 || search->open_count != 1 || search->counts[FIT_SUBJECT] != 2) return;
-    (void)fputs("note: this is the verdict so far; the question was asked again, and has no reports there yet\n",
-                stderr);
+    if (search->decided_count != 1 || search->open_count == 0 ||
+        search->counts[FIT_SUBJECT] != 1 + search->open_count)
+        return;
+    (void)fprintf(stderr,
+                  "note: this is the verdict so far; the question was asked again, and has %s reports there yet\n",
+                  search->has_strays ? "too few" : "no");
     memcpy(search->found[FIT_SUBJECT], search->decided, QUESTION_TEXT_BYTES);
     search->counts[FIT_SUBJECT] = 1;
 }

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "machine/entry_room.h"
+#include "machine/ownerless.h"
 #include "machine/state.h"
 
 struct spent_question {
@@ -11,6 +12,7 @@ struct spent_question {
     uint64_t since_us;
     uint64_t bytes;
     uint32_t account;
+    bool has_lapsed;
 };
 
 static uint32_t forgetting_account_of(const struct question_entry *entry) {
@@ -40,8 +42,8 @@ static void forgetting_enqueue(struct machine *machine, uint32_t index) {
     uint64_t bytes = entry_charge(entry) + families_charge_of(&machine->families, entry);
     struct spent_question *spent = pool_take_raw(&machine->pool, sizeof *spent);
     CHECK(spent != NULL);
-    *spent =
-        (struct spent_question){trie_leaf_new(&key), entry->id, entry->spent_us, bytes, forgetting_account_of(entry)};
+    *spent = (struct spent_question){trie_leaf_new(&key),          entry->id,        entry->spent_us, bytes,
+                                     forgetting_account_of(entry), entry->has_lapsed};
     trie_put(&machine->spent, &machine->pool, &spent->leaf);
     machine->accounts.of[spent->account].spent += spent->bytes;
     machine->accounts.spent += spent->bytes;
@@ -100,9 +102,12 @@ void forgetting_rebill(struct machine *machine, uint32_t index) {
 
 void forgetting_review(struct machine *machine, uint32_t index) {
     struct question_entry *entry = &machine->registry.entries[index];
-    bool is_spent = forgetting_is_spent(machine, entry);
+    const bool had_lapsed = entry->has_lapsed;
+    ownerless_watch(machine, index);
+    bool is_spent = entry->has_lapsed || forgetting_is_spent(machine, entry);
     if (entry->is_spent) forgetting_dequeue(machine, index);
-    if (is_spent != entry->is_spent) entry->spent_us = is_spent ? machine->setting.now_us : 0;
+    if (is_spent != entry->is_spent || had_lapsed != entry->has_lapsed)
+        entry->spent_us = is_spent && !entry->has_lapsed ? machine->setting.now_us : 0;
     entry->is_spent = is_spent;
     forgetting_enter(machine, index);
 }
@@ -148,7 +153,7 @@ static const struct spent_question *forgetting_next(const struct machine *machin
     if (machine->accounts.of[account].spent == 0) return NULL;
     const struct hash before = forgetting_key(account, 0, 0);
     const struct spent_question *oldest = (const struct spent_question *)trie_next(&machine->spent, &before);
-    bool is_old = machine->setting.now_us - oldest->since_us >= SPENT_KEPT_US;
+    bool is_old = oldest->has_lapsed || machine->setting.now_us - oldest->since_us >= SPENT_KEPT_US;
     return is_old || forgetting_has_too_many(machine, account) ? oldest : NULL;
 }
 
@@ -213,6 +218,7 @@ void forgetting_save(const struct machine *machine, struct outlet *outlet) {
         const struct question_entry *entry = &machine->registry.entries[i];
         outlet_put_flag(outlet, entry->is_spent);
         if (entry->is_spent) outlet_put_u64(outlet, entry->spent_us);
+        ownerless_save(machine, i, outlet);
         entry_save_paid(entry, machine_places(machine), outlet);
     }
 }
@@ -223,6 +229,7 @@ static enum status forgetting_load_entry(struct machine *machine, uint32_t index
     if (entry->is_spent) TRY(reader_u64_to(reader, machine->setting.now_us, &entry->spent_us));
     const struct hash key = forgetting_key_of(&machine->registry, index);
     if (entry->is_spent && trie_find(&machine->spent, &key) != NULL) return STATUS_DUPLICATE;
+    TRY(ownerless_load(machine, index, reader));
     return entry_load_paid(&machine->setting, entry, reader);
 }
 

@@ -2,7 +2,8 @@
  *
  * A question is spent once it has ended and can no longer be revealed to any effect, or once its evidence has lapsed
  * and nobody but a new ask is needed to bring it back. Spent questions stay for a year, or until there are too many;
- * then each asker's oldest go first, so that one member's questions never push out another's.
+ * then each asker's oldest go first, so that one member's questions never push out another's. One that has lapsed
+ * (machine/ownerless.h) counts as oldest, and goes at once.
  *
  * Invariant: between blocks, each entry is in its asker's account with what it is billed, and in the queue if it is
  * spent. */

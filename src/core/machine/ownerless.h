@@ -3,7 +3,9 @@
  *
  * - its id covers the title and the members, whose digest stands in place of the commitment;
  * - nobody can close or reveal it, and its deadline waits for an honest report (belief/question.h);
- * - it has no later rounds, and leaves a tombstone. */
+ * - it has no later rounds, and leaves a tombstone.
+ *
+ * Until an honest report is sure, nothing would end it. So from RULES_LAPSING on it lapses: it leaves as if never asked. */
 #ifndef MACHINE_OWNERLESS_H
 #define MACHINE_OWNERLESS_H
 
@@ -16,5 +18,10 @@ void ownerless_commitment(const struct machine *machine, struct hash *ret_commit
  * STATUS_OLDER_RULES; STATUS_WRONG_EPOCH: it names other members; STATUS_QUESTION_CLOSED: it has ended before. */
 enum status ownerless_check_ask(const struct machine *machine, const struct roster *roster,
                                 const struct question_id *id, const struct item_ask *ask) MUST_USE;
+
+/* Between an entry's change and its review: sets the time at which it lapses, and whether that has come. */
+void ownerless_watch(struct machine *machine, uint32_t index);
+void ownerless_save(const struct machine *machine, uint32_t index, struct outlet *outlet);
+enum status ownerless_load(struct machine *machine, uint32_t index, struct reader *reader) MUST_USE;
 
 #endif

@@ -336,6 +336,7 @@ enum status entry_apply(struct setting *setting, struct question_entry *entry, c
     size_t after = question_charge(entry->question);
     setting->charged = setting->charged - before + after;
     if (costs && status == STATUS_OK) entry_pay(setting, entry, origin->member, after - num_min_size(before, after));
+    if (item->kind == ITEM_TELL && status == STATUS_OK && entry->lapse_us != UINT64_MAX) entry->lapse_us = 0;
     *ret_changed = status == STATUS_OK || was_due;
     return status;
 }
@@ -462,7 +463,8 @@ void entry_leave_family(struct question_entry *entry, struct setting *setting) {
 }
 
 uint64_t entry_next_due_us(const struct question_entry *entry) {
-    if (entry->question != NULL) return question_next_due_us(entry->question);
+    uint64_t lapse_us = entry->lapse_us > 0 && !entry->has_lapsed ? entry->lapse_us : UINT64_MAX;
+    if (entry->question != NULL) return num_min_u64(question_next_due_us(entry->question), lapse_us);
     return entry->opinions != NULL && !entry->is_wanted_by_family ? entry->opening_until_us : UINT64_MAX;
 }
 

@@ -44,7 +44,10 @@ struct question_entry {
     bool is_wanted_by_family; /* its family is open and will want the labels */
     uint8_t *opinions;        /* kept from the verdict on; NULL once no longer needed */
     uint32_t opinions_bytes;
-    uint64_t opening_until_us; /* the deadline for a reveal, in block time */
+    union {
+        uint64_t opening_until_us; /* once it has ended: the deadline for a reveal, in block time */
+        uint64_t lapse_us;         /* before that: when it lapses; 0: not set; UINT64_MAX: enough have answered */
+    };
 
     /* By place, what its evidence has cost those who reported. NULL before the first report under RULES_SHARES, and
      * once it has ended. */
@@ -53,6 +56,7 @@ struct question_entry {
     uint64_t spent_us;
     bool is_spent;
     bool is_forgotten;
+    bool has_lapsed; /* machine/ownerless.h */
 };
 
 /* Whether a member is there who may reveal it. */

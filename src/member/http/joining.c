@@ -2,6 +2,7 @@
 
 #include "api/purpose.h"
 #include "base/check.h"
+#include "base/rules.h"
 #include "belief/question.h"
 #include "machine/ownerless.h"
 #include "machine/topic_reads.h"
@@ -10,6 +11,8 @@
 enum { JOINING_STRIDE_MAX = 1024 };
 /* A twin is sought among so many questions on the subject, and for so many asks of a list. */
 enum { JOINING_TWINS_MAX = 32 };
+/* Former members are sought among so many, except far into a list. */
+enum { JOINING_EARLIER_MAX = 1024 };
 
 static void joining_note_executed(struct submission *s, const struct record_belief *belief) {
     s->is_executed = true;
@@ -110,20 +113,113 @@ static bool joining_find_first_pool(struct request *request, const struct draft 
     return false;
 }
 
-static enum status joining_find_ownerless(struct request *request, struct item *item) {
+/* Without an owner, a question's id covers the members. So one ask may have a question for each set that the group has had. */
+
+/* Which of these all members should join. Among equals it is the oldest. Liars alone can raise none above JOINING_ASKED. */
+enum joining_rank { JOINING_NONE, JOINING_OUTGROWN, JOINING_ASKED, JOINING_ANSWERED, JOINING_DECIDED };
+
+struct joining_choice {
+    enum joining_rank rank;
+    struct question_id id;
+    struct hash members;
+    bool excludes_self;
+    bool is_unsure; /* the search was cut short */
+};
+
+/* A question is outgrown if it tolerates fewer liars than the group now does, or has lost more members than it can spare. */
+static struct joining_choice joining_weigh(struct request *request, struct item item, struct hash members) {
+    const struct machine *machine = http_machine(request->http);
+    struct index_question known;
+    struct promise promise;
+    const struct roster *next = machine_next_roster(machine), *today = next != NULL ? next : machine_roster(machine);
+    uint64_t index;
+    item.ask.commitment = members;
+    joining_name(request, &item);
+    struct joining_choice choice = {.id = request->submission.question, .members = members};
+    if (!index_look(request->http->index, &choice.id, &known) || !record_promise(&known.belief, &promise))
+        return choice;
+    const uint32_t liars = quorum_minority(promise.members);
+    choice.rank = known.belief.status == QUESTION_DECIDED ? JOINING_DECIDED : JOINING_ANSWERED;
+    if (record_belief_is_open(&known.belief) && machine_find_question(machine, &choice.id, &index) == STATUS_OK) {
+        const struct member_set *asked = &question_parameters(machine_glance(machine, index).evidence)->asked;
+        choice.excludes_self = !member_set_has(asked, request->http->self);
+        if (known.belief.contributors <= liars) choice.rank = JOINING_ASKED;
+        uint32_t left = 0;
+        for (uint32_t m = 0; m < today->members; m++) left += member_set_has(asked, m) && roster_has(today, m);
+        if (left + liars < promise.members) choice.rank = JOINING_OUTGROWN;
+    }
+    if (liars < quorum_minority(roster_heads(today))) choice.rank = JOINING_OUTGROWN;
+    return choice;
+}
+
+/* Any question on the subject tells a former set of members, and that gives the id to look for. */
+static struct joining_choice joining_find_earlier(struct request *request, const struct item *item) {
+    const struct machine *machine = http_machine(request->http);
+    const struct submission *s = &request->submission;
+    struct index *index = request->http->index;
+    struct joining_choice best = {.rank = JOINING_NONE};
+    struct subject names[TITLE_NAMES_MAX];
+    struct index_question other;
+    struct catalog_row row;
+    if (machine_roster(machine)->epoch == 0 && machine_next_roster(machine) == NULL &&
+        !genesis_succeeds(machine_genesis(machine)))
+        return best;
+    (void)title_names(item->ask.title, item->ask.about.subject, names);
+    uint32_t left = s->accepted + s->duplicates < JOINING_TWINS_MAX ? JOINING_EARLIER_MAX : JOINING_TWINS_MAX;
+    struct hash members = item->ask.commitment;
+    for (row.number = INT64_MIN;
+         left > 0 && catalog_next_named(&index->catalog, subject_text(names), row.number + 1, &row); left--) {
+        if (!index_look(index, &row.id, &other) || !record_is_ownerless(&other.belief)) continue;
+        if (hash_equal(&other.belief.commitment, &members) ||
+            hash_equal(&other.belief.commitment, &item->ask.commitment))
+            continue;
+        members = other.belief.commitment;
+        const struct joining_choice choice = joining_weigh(request, *item, members);
+        if (choice.rank > best.rank) best = choice;
+    }
+    best.is_unsure = left == 0 && !hash_equal(&members, &item->ask.commitment);
+    return best;
+}
+
+static void joining_warn_of_earlier(struct submission *s, const struct joining_choice *earlier) {
+    char id[2 * QUESTION_ID_BYTES + 1];
+    bytes_to_hex(earlier->id.bytes, QUESTION_ID_BYTES, id);
+    if (earlier->rank != JOINING_NONE && !question_id_equal(&earlier->id, &s->question))
+        (void)refusal_say(
+            &s->ignored, STATUS_CONFLICT,
+            "this is a second question: the same was asked as %s before the members changed, and they share no reports%s",
+            id, earlier->rank == JOINING_OUTGROWN ? "; that one has too few of today's members" : "");
+    else if (earlier->excludes_self)
+        (void)refusal_say(&s->ignored, STATUS_CONFLICT,
+                          "the question %s was asked before this member joined, so only the others can report on it",
+                          id);
+    else if (earlier->is_unsure && !s->existed)
+        (void)refusal_say(
+            &s->ignored, STATUS_CONFLICT,
+            "this subject has too many questions to tell whether the same was asked before the members changed");
+}
+
+/* Under older rules, members of an older release would not follow to the earlier question. */
+static enum status joining_find_ownerless(struct request *request, struct draft *draft) {
     struct submission *s = &request->submission;
+    struct item *item = &draft->item;
     struct index_question known;
     ownerless_commitment(http_machine(request->http), &item->ask.commitment);
+    const struct joining_choice earlier = joining_find_earlier(request, item);
+    if (draft->rules >= RULES_LAPSING && earlier.rank > JOINING_OUTGROWN &&
+        earlier.rank >= joining_weigh(request, *item, item->ask.commitment).rank)
+        item->ask.commitment = earlier.members;
     joining_name(request, item);
     enum status status = index_find(request->http->index, &s->question, &known);
     s->existed = status == STATUS_OK;
     if (s->existed) joining_note_executed(s, &known.belief);
+    joining_warn_of_earlier(s, &earlier);
     return status == STATUS_BUSY ? STATUS_UNAVAILABLE : STATUS_OK;
 }
 
 enum status joining_find(struct request *request, struct draft *draft) {
     struct item_ask *ask = &draft->item.ask;
-    if (ask->is_ownerless) return joining_find_ownerless(request, &draft->item);
+    if (ask->is_ownerless) return joining_find_ownerless(request, draft);
     request->http->backend.commit(request->http->backend.context, ask, draft->opening, &ask->commitment);
     request->submission.existed = joining_find_open(request, &draft->item) || joining_find_first_pool(request, draft);
     return STATUS_OK;
@@ -149,6 +245,12 @@ static bool joining_is_twin(const struct machine *machine, const struct item_ask
     return question_id_equal(machine_find_round(machine, &id, &later) ? &later : &id, &belief->question);
 }
 
+/* The same words, but other terms. */
+static bool joining_looks_alike(const struct item_ask *ask, const struct record_belief *belief) {
+    return ask->is_ownerless && record_belief_is_open(belief) && record_is_ownerless(belief) &&
+           slice_equal(ask->title, belief->title) && slice_equal(ask->about.subject, belief->about.subject);
+}
+
 static bool joining_find_twin(const struct request *request, const struct item_ask *ask,
                               struct record_belief *ret_twin) {
     const struct submission *s = &request->submission;
@@ -158,16 +260,23 @@ static bool joining_find_twin(const struct request *request, const struct item_a
     for (uint32_t i = 0; i < JOINING_TWINS_MAX; i++) {
         if (!catalog_next_named(&request->http->index->catalog, ask->about.subject, row.number + 1, &row)) break;
         if (!question_id_equal(&row.id, &s->question) && joining_read(request, &row.id, ret_twin) &&
-            joining_is_twin(http_machine(request->http), ask, ret_twin))
+            (joining_is_twin(http_machine(request->http), ask, ret_twin) || joining_looks_alike(ask, ret_twin)))
             return true;
     }
     return false;
 }
 
-static void joining_warn_of_twin(const struct record_belief *twin, struct refusal *ret_warning) {
+static void joining_warn_of_twin(const struct record_belief *twin, bool has_same_terms, struct refusal *ret_warning) {
     char id[2 * QUESTION_ID_BYTES + 1];
     struct text order = {0};
     bytes_to_hex(twin->question.bytes, QUESTION_ID_BYTES, id);
+    if (!has_same_terms) {
+        (void)refusal_say(
+            ret_warning, STATUS_CONFLICT,
+            "the open question %.12s has the same title and subject, but other hypotheses or terms, such as its deadline; it shares no reports with this one",
+            id);
+        return;
+    }
     for (uint32_t j = 0; j < twin->hypotheses_count; j++)
         text_format(&order, "%s%.*s", j > 0 ? "," : "", (int)twin->hypotheses[j].bytes, twin->hypotheses[j].data);
     (void)refusal_say(
@@ -186,7 +295,7 @@ void joining_warn(struct request *request, const struct item_ask *ask) {
                           "this joins a question under another title, which its certificate will show: \"%.*s\"",
                           (int)belief.title.bytes, belief.title.data);
     } else if (joining_find_twin(request, ask, &belief)) {
-        joining_warn_of_twin(&belief, &s->ignored);
+        joining_warn_of_twin(&belief, joining_is_twin(http_machine(request->http), ask, &belief), &s->ignored);
     } else if (!s->existed && ask->round > 0) {
         char text[2 * QUESTION_ID_BYTES + 1];
         struct item_ask before = *ask;

@@ -155,7 +155,7 @@ void sim_evidence_changed(struct sim_member *body, const struct machine_change *
     const struct record_belief *belief = change->belief;
     const struct hash key = evidence_key_of(&belief->question);
     if (body->sim->config.accidents == 0 || !change->question.is_forgotten) return;
-    if (record_belief_is_open(belief) && belief->about.lifetime_us == 0) return;
+    if (record_belief_is_open(belief) && belief->about.lifetime_us == 0 && !record_is_ownerless(belief)) return;
     hash_set_add(&body->sim->bygone_questions, &key);
 }
 

@@ -27,6 +27,8 @@ struct modelled_question {
     struct question_id id;
     struct item_ask ask; /* without its texts */
     uint64_t deadline_us;
+    uint64_t quiet_us; /* since the ask, the last report, or the move to rules with lapsing */
+    bool is_watched;   /* it has seen a block under those rules */
     uint32_t asker;
     uint32_t heads;
     bool is_asked[MEMBERS_MAX];
@@ -225,6 +227,7 @@ static bool modelled_tell(struct modelled_question *question, uint32_t member, c
     CHECK(more != NULL);
     question->reports = more;
     question->reports[question->count++] = report;
+    question->quiet_us = now_us;
     modelled_start_deadline(question, now_us);
     return true;
 }
@@ -264,12 +267,23 @@ void sim_trimmed_executed(void *context, uint32_t member, uint64_t seq, const st
     for (uint32_t i = 0; i < count; i++) modelled_execute(context, member, &items[i]);
 }
 
+/* No run is long enough for a question without a deadline. */
+static bool modelled_has_lapsed(const struct modelled_question *question, const struct machine *machine) {
+    return question->is_watched && question->ask.is_ownerless && question->ask.deadline_us > 0 &&
+           question->deadline_us == UINT64_MAX &&
+           (machine_time_us(machine) - question->quiet_us) / 10 >= question->ask.deadline_us;
+}
+
 static void modelled_check(struct sim_member *body, const struct machine_change *change) {
     struct sim *sim = body->sim;
     const struct record_belief *belief = change->belief;
     struct modelled_question **at = modelled_find(sim, &belief->question);
     if (*at == NULL) return;
     const char *difference = change->question.is_forgotten ? NULL : modelled_difference(*at, body->machine, belief);
+    bool is_abandoned = !(*at)->is_asked[(*at)->asker] && belief->contributors == 0;
+    if (change->question.is_forgotten && (*at)->ask.is_ownerless && !is_abandoned &&
+        !modelled_has_lapsed(*at, body->machine))
+        difference = "it lapses early";
     if (difference != NULL)
         sim_violation(sim, "a trimmed question is not what the model gives", "%s: %.*s, at height %llu", difference,
                       (int)belief->title.bytes, belief->title.data, (unsigned long long)belief->height);
@@ -285,9 +299,13 @@ void sim_trimmed_hear(struct sim_member *body, const struct replica_event *event
         modelled_check(body, event->change);
         return;
     }
-    for (const struct modelled_question *question = sim->modelled; question != NULL; question = question->next)
-        if (question->is_owed)
-            sim_violation(sim, "a trimmed question is not what the model gives", "a report is ignored at height %llu",
+    for (struct modelled_question *question = sim->modelled; question != NULL; question = question->next) {
+        if (!question->is_watched) question->quiet_us = machine_time_us(body->machine);
+        question->is_watched = machine_roster(body->machine)->rules >= RULES_LAPSING;
+        if (question->is_owed || modelled_has_lapsed(question, body->machine))
+            sim_violation(sim, "a trimmed question is not what the model gives", "%s at height %llu",
+                          question->is_owed ? "a report is ignored" : "it does not lapse",
                           (unsigned long long)event->height);
+    }
     sim->modelled_height = event->height;
 }

@@ -179,6 +179,8 @@ static enum status workload_ask_trimmed(struct sim *sim, uint32_t member, const 
     /* By a number that is drawn already, so that older rules keep their runs. */
     item.ask.is_ownerless = machine_roster(machine)->rules >= RULES_OWNERLESS && item.ask.decide_at % 2 == 0;
     if (item.ask.is_ownerless) ownerless_commitment(machine, &item.ask.commitment);
+    if (item.ask.is_ownerless && machine_roster(machine)->rules >= RULES_LAPSING && item.ask.decide_at % 3 == 0)
+        item.ask.deadline_us /= 100; /* so that some lapse */
     return sim_submit(sim, member, &item);
 }
 

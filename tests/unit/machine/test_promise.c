@@ -299,6 +299,41 @@ static void without_an_owner_it_is_shared_only_by_the_same_words_and_members(voi
     stage_end(&stage);
 }
 
+static void too_few_answer_then_it_lapses_and_can_be_asked_again(void **state) {
+    struct stage stage = stage_under(RULES_LAPSING - 1, 7);
+    const struct item ask = promise_test_ownerless(&stage, "q");
+    const struct question_id id = promise_test_open(&stage, ask);
+    (void)state;
+    promise_test_tell(&stage, id, 0, "a", 9);
+    stage_check_snapshot(&stage, 99 * PROMISE_TEST_HOUR_US);
+    promise_test_change(&stage, (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_LAPSING});
+    stage_check_snapshot(&stage, 9 * PROMISE_TEST_HOUR_US);
+    promise_test_tell(&stage, id, 1, "a", 9);
+    stage_check_snapshot(&stage, 9 * PROMISE_TEST_HOUR_US);
+    assert_int_equal(stage_say(&stage, 1, make_tell(id, "a", NAT), NULL), STATUS_DUPLICATE_OBSERVATION);
+    stage_check_snapshot(&stage, PROMISE_TEST_HOUR_US);
+    assert_int_equal(machine_questions_count(machine_of(&stage)), 0);
+    for (uint32_t m = 0; m < 2; m++) assert_int_equal(machine_room(machine_of(&stage), m).held, 0);
+    assert_int_equal(promise_test_belief(&stage, promise_test_open(&stage, ask)).items, 0);
+    stage_end(&stage);
+}
+
+static void without_a_deadline_it_lapses_after_a_year_unless_enough_have_ever_answered(void **state) {
+    (void)state;
+    for (uint32_t answers = 1; answers <= 2; answers++) {
+        struct stage stage = stage_new(4);
+        struct item ask = promise_test_ownerless(&stage, "q");
+        ask.ask.deadline_us = 0;
+        const struct question_id id = promise_test_open(&stage, ask);
+        for (uint32_t m = 0; m < answers; m++) promise_test_tell(&stage, id, m, "a", 1);
+        stage_check_snapshot(&stage, SPENT_KEPT_US - PROMISE_TEST_HOUR_US);
+        assert_int_equal(stage_say(&stage, 0, make_retract(id, "a"), NULL), STATUS_OK);
+        stage_check_snapshot(&stage, PROMISE_TEST_HOUR_US);
+        assert_int_equal(machine_questions_count(machine_of(&stage)), answers - 1);
+        stage_end(&stage);
+    }
+}
+
 /* Millions of reports would take too long, so the counts are set as they would leave them. */
 static void one_member_has_almost_filled_a_table_then_the_rest_is_kept_for_the_others(void **state) {
     (void)state;
@@ -328,6 +363,8 @@ int main(void) {
         cmocka_unit_test(every_term_of_the_older_modes_is_invalid),
         cmocka_unit_test(without_an_owner_liars_neither_end_it_nor_bring_it_back),
         cmocka_unit_test(without_an_owner_it_is_shared_only_by_the_same_words_and_members),
+        cmocka_unit_test(too_few_answer_then_it_lapses_and_can_be_asked_again),
+        cmocka_unit_test(without_a_deadline_it_lapses_after_a_year_unless_enough_have_ever_answered),
         cmocka_unit_test(one_member_has_almost_filled_a_table_then_the_rest_is_kept_for_the_others),
         cmocka_unit_test(the_longest_record_fits_its_room),
         cmocka_unit_test(a_damaged_snapshot_is_refused_or_runs_on),
