@@ -50,3 +50,14 @@ uint64_t conformal_odds_needed(uint32_t members, uint32_t one_in) {
     const uint32_t liars = quorum_minority(members), honest_backers = conformal_majority(members) - liars;
     return ((uint64_t)one_in * (members - liars) + honest_backers - 1) / honest_backers;
 }
+
+bool conformal_is_settled(const struct conformal_ballot *ballots, uint32_t count, uint32_t awaited, uint32_t members,
+                          uint32_t one_in) {
+    const uint64_t needed = conformal_odds_needed(members, one_in);
+    uint32_t backers[HYPOTHESES_MAX] = {0}, most = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        CHECK(ballots[i].answer < HYPOTHESES_MAX);
+        if (ballots[i].answer >= 0 && ballots[i].odds >= needed && ++backers[ballots[i].answer] > most) most++;
+    }
+    return most >= conformal_majority(members) || most + awaited < conformal_majority(members);
+}

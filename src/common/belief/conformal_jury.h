@@ -7,6 +7,7 @@
 #ifndef BELIEF_CONFORMAL_JURY_H
 #define BELIEF_CONFORMAL_JURY_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct conformal_ballot {
@@ -22,5 +23,10 @@ struct conformal_ballot conformal_leader(const struct conformal_ballot *ballots,
 
 /* The least odds with which a ballot counts towards a verdict at 1 in `one_in`. They take that many known answers, less one. */
 uint64_t conformal_odds_needed(uint32_t members, uint32_t one_in);
+
+/* Whether the outcome at 1 in `one_in` stays the same, whatever `awaited` further ballots say. A verdict stays, since further ballots
+ * only raise its odds, and no other answer can have a majority too. */
+bool conformal_is_settled(const struct conformal_ballot *ballots, uint32_t count, uint32_t awaited, uint32_t members,
+                          uint32_t one_in);
 
 #endif

@@ -14,6 +14,8 @@
 #define ROUND_READING    "reading"
 #define ROUND_VOTE       "vote"
 #define ROUND_COMMITMENT "commitment"
+/* That of a late note: a ballot on a sealed case of an early jury, which only shows that its member still votes. */
+#define ROUND_LATE "late"
 
 /* How far a round may begin after the time of its reading's block, for clocks that are ahead. */
 #define ROUND_EARLY_US UINT64_C(300000000)

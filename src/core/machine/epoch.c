@@ -148,6 +148,7 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
     epoch_resume(machine);
     if (machine->subjects.trie.count > 0) sweep_start(machine); /* asked questions wait for the first block */
     subjects_convert(machine);
+    caseload_convert(machine);
     levels_settle(machine);
 }
 
@@ -168,6 +169,7 @@ void epoch_begin(struct machine *machine, const struct block *block) {
         epoch_resume(machine);
         touch_open(machine);
         subjects_convert(machine);
+        caseload_convert(machine);
     }
     CHECK(block->epoch == machine->membership.roster.epoch);
 }

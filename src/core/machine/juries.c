@@ -2,11 +2,8 @@
 
 #include "base/check.h"
 #include "belief/conformal_jury.h"
-#include "codec/cbor.h"
 #include "machine/docket_log.h"
 #include "machine/state.h"
-
-enum { JURIES_VOTE_BITS = 8 };
 
 struct juror *juries_juror(const struct machine *machine, uint32_t topic, uint32_t member) {
     CHECK(topic < TOPICS_MAX && member < machine->topics.members);
@@ -16,6 +13,11 @@ struct juror *juries_juror(const struct machine *machine, uint32_t topic, uint32
 static bool juries_have_slot(const struct machine *machine, uint32_t slot) {
     return machine->setting.rules >= RULES_CALIBRATED && topic_table_has(&machine->topics, slot) &&
            topic_is_jury(&machine->topics.slots[slot].shown.record.terms);
+}
+
+bool juries_have_caseload(const struct machine *machine, uint32_t slot) {
+    return machine->setting.rules >= RULES_DOCKETS && topic_table_has(&machine->topics, slot) &&
+           topic_is_calibrated(&machine->topics.slots[slot].shown.record.terms);
 }
 
 /* It is not silent for missing cases that began before it came. */
@@ -28,41 +30,26 @@ void juries_admit(struct machine *machine, uint32_t member) {
 
 /* Open cases. */
 
-void juries_fill_report(const struct juror *juror, const struct item_tell *tell, struct machine_report *report) {
-    uint64_t number = cbor_big_endian(juror->cast);
-    memcpy(report->tag, &number, sizeof number);
-    report->ratios[0] = (int64_t)tell->odds << JURIES_VOTE_BITS | (tell->loglik[0] + 1);
-}
-
-struct docket_ballot juries_ballot(const struct machine_report *report) {
-    uint64_t word = (uint64_t)report->ratios[0];
-    return (struct docket_ballot){report->member, (uint8_t)word - 1, (uint32_t)(word >> JURIES_VOTE_BITS)};
-}
-
-static uint64_t juries_ballot_number(const struct machine_report *report) {
-    uint64_t number;
-    memcpy(&number, report->tag, sizeof number);
-    return cbor_big_endian(number);
+void juries_note_activity(struct machine *machine, const struct row *row) {
+    uint64_t last_us = 0;
+    for (uint32_t i = 0; i < row->reports; i++) last_us = num_max_u64(last_us, row_ballot(row, i).cast_us);
+    for (uint32_t i = 0; i < row->reports; i++) {
+        struct juror *juror = juries_juror(machine, row->topic, row_ballot(row, i).member);
+        juror->active_us = num_max_u64(juror->active_us, last_us);
+    }
 }
 
 bool juries_collect(struct machine *machine, const struct row *row) {
     const struct topic_slot *topic = &machine->topics.slots[row->topic];
     const struct roster *roster = &machine->membership.roster;
-    uint64_t first_us = UINT64_MAX, last_us = 0;
-    uint32_t members[MEMBERS_MAX], count = row->reports;
+    uint64_t first_us = UINT64_MAX;
+    uint32_t count = row->reports;
     bool are_present = true;
-    CHECK(count <= MEMBERS_MAX);
+    juries_note_activity(machine, row);
     for (uint32_t i = 0; i < count; i++) {
-        struct machine_report report;
-        row_report(row, i, &report);
-        members[i] = report.member;
-        first_us = num_min_u64(first_us, report.told_us);
-        last_us = num_max_u64(last_us, report.told_us);
-        are_present = are_present && roster_has(roster, report.member);
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        struct juror *juror = juries_juror(machine, row->topic, members[i]);
-        juror->active_us = num_max_u64(juror->active_us, last_us);
+        const struct row_ballot ballot = row_ballot(row, i);
+        first_us = num_min_u64(first_us, ballot.cast_us);
+        are_present = are_present && roster_has(roster, ballot.member);
     }
     if (count == 0 || count >= quorum_size(machine->setting.context.heads, roster->threshold)) return false;
     uint64_t due_us = subjects_after(first_us, topic->shown.record.terms.lifetime_us);
@@ -73,16 +60,28 @@ bool juries_collect(struct machine *machine, const struct row *row) {
 /* Sealing. */
 
 /* A liar can claim any odds, so a fraction of weight would hurt only honest members. Whoever has any counts in full. */
-bool juries_judge(const struct machine *machine, const struct row *row, struct record_belief *belief) {
-    struct conformal_ballot ballots[MEMBERS_MAX];
+static uint32_t juries_gather(const struct machine *machine, const struct row *row,
+                              struct conformal_ballot ret_ballots[MEMBERS_MAX]) {
     uint32_t count = 0;
     for (uint32_t i = 0; i < row->reports; i++) {
-        struct machine_report report;
-        row_report(row, i, &report);
-        const struct docket_ballot ballot = juries_ballot(&report);
-        ballots[count] = (struct conformal_ballot){ballot.vote, ballot.odds};
-        count += ballots[count].answer >= 0 && machine_weight(machine, report.member) > 0;
+        const struct row_ballot ballot = row_ballot(row, i);
+        ret_ballots[count] = (struct conformal_ballot){ballot.vote, ballot.odds};
+        count += ballot.vote >= 0 && machine_weight(machine, ballot.member) > 0;
     }
+    return count;
+}
+
+bool juries_is_settled(const struct machine *machine, const struct row *row, uint32_t awaited) {
+    struct conformal_ballot ballots[MEMBERS_MAX];
+    uint32_t count = juries_gather(machine, row, ballots);
+    return conformal_is_settled(ballots, count, awaited, machine->setting.context.heads,
+                                subjects_topic(machine, row)->terms.terms.one_in);
+}
+
+bool juries_judge(const struct machine *machine, const struct row *row, bool has_quorum,
+                  struct record_belief *belief) {
+    struct conformal_ballot ballots[MEMBERS_MAX];
+    uint32_t count = has_quorum ? juries_gather(machine, row, ballots) : 0;
     const struct conformal_ballot leader =
         count > 0 ? conformal_leader(ballots, count, machine->setting.context.heads) : CONFORMAL_NO_BALLOT;
     belief->top = leader.answer >= 0 ? (uint32_t)leader.answer : 0;
@@ -93,32 +92,27 @@ bool juries_judge(const struct machine *machine, const struct row *row, struct r
     return leader.odds >= belief->terms.one_in;
 }
 
-static void juries_count_answers(struct machine *machine, const struct row *row, const struct record_belief *verdict,
-                                 struct docket_entry *entry) {
-    const struct juror_terms terms = machine_juror_terms(machine, &verdict->terms);
-    for (entry->ballots_count = 0; entry->ballots_count < row->reports; entry->ballots_count++) {
-        struct machine_report report;
-        row_report(row, entry->ballots_count, &report);
-        const struct docket_ballot ballot = row->is_case
-                                                ? juries_ballot(&report)
-                                                : (struct docket_ballot){report.member, (int32_t)report.ratios[0], 0};
-        struct juror *juror = juries_juror(machine, row->topic, report.member);
-        bool contradicts =
-            verdict->status == QUESTION_DECIDED && ballot.vote >= 0 && (uint32_t)ballot.vote != verdict->top;
-        juror->answered++;
-        juror->contradicted += contradicts;
-        if (record_belief_is_case(verdict))
-            juror_on_ballot(juror, terms, juries_ballot_number(&report), contradicts ? ballot.odds : 0);
-        entry->ballots[entry->ballots_count] = ballot;
-    }
+void juries_count_answer(struct machine *machine, uint32_t topic, const struct record_belief *verdict,
+                         struct row_ballot ballot) {
+    struct juror *juror = juries_juror(machine, topic, ballot.member);
+    bool contradicts =
+        verdict->status == QUESTION_DECIDED && ballot.vote >= 0 && (uint32_t)ballot.vote != verdict->top;
+    juror->answered++;
+    juror->contradicted += contradicts;
+    if (record_belief_is_case(verdict))
+        juror_on_ballot(juror, machine_juror_terms(machine, &verdict->terms), ballot.number,
+                        contradicts ? ballot.odds : 0);
 }
 
-static void juries_count_misses(struct machine *machine, const struct row *row, const struct record_belief *verdict) {
-    uint32_t heads = machine->setting.context.heads;
+static struct row_ballot juries_plain_ballot(const struct row *row, uint32_t i) {
     struct machine_report report;
-    if (row->reports == heads) return;
-    uint64_t begun_us =
-        record_belief_is_case(verdict) ? rounds_enough_us(machine, row, quorum_minority(heads) + 1) : 0;
+    row_report(row, i, &report);
+    return (struct row_ballot){.member = report.member, .vote = (int32_t)report.ratios[0]};
+}
+
+void juries_count_misses(struct machine *machine, const struct row *row, uint64_t begun_us) {
+    struct machine_report report;
+    if (!juries_have_slot(machine, row->topic) || row->reports == machine->setting.context.heads) return;
     for (uint32_t m = 0; m < machine_places(machine); m++) {
         if (!roster_has(&machine->membership.roster, m) || row_first_report(row, m, &report)) continue;
         struct juror *juror = juries_juror(machine, row->topic, m);
@@ -132,8 +126,12 @@ uint64_t juries_enter(struct machine *machine, const struct row *row, struct rec
     struct docket *docket = &machine->topics.slots[row->topic].docket;
     struct docket_entry entry;
     if (!juries_have_slot(machine, row->topic)) return 0;
-    juries_count_answers(machine, row, verdict, &entry);
-    juries_count_misses(machine, row, verdict);
+    entry.ballots_count = row->reports;
+    for (uint32_t i = 0; i < row->reports; i++) {
+        const struct row_ballot ballot = (row->is_case ? row_ballot : juries_plain_ballot)(row, i);
+        juries_count_answer(machine, row->topic, verdict, ballot);
+        entry.ballots[i] = (struct docket_ballot){ballot.member, ballot.vote, ballot.odds};
+    }
     docket->decided += verdict->status == QUESTION_DECIDED;
     if (record_belief_is_case(verdict)) return docket_log_append(machine, docket, &entry, verdict, ports);
     docket->sealed.number++;
@@ -169,6 +167,10 @@ uint64_t machine_stalled_for(const struct machine *machine, struct slice topic, 
     return machine_weight(machine, member) > 0 ? jury->stalled - jury->stalled_with[member] : 0;
 }
 
+bool machine_is_sealed_case(const struct machine *machine, const struct question_id *id) {
+    return sealed_ids_have(&machine->subjects.sealed, id);
+}
+
 /* Snapshots. */
 
 void juries_save(const struct machine *machine, struct outlet *outlet) {
@@ -177,6 +179,10 @@ void juries_save(const struct machine *machine, struct outlet *outlet) {
         if (!juries_have_slot(machine, slot)) continue;
         docket_log_save(docket, outlet);
         for (uint32_t m = 0; m < machine->topics.members; m++) juror_save(juries_juror(machine, slot, m), outlet);
+        if (!juries_have_caseload(machine, slot)) continue;
+        const struct caseload *load = &machine->topics.slots[slot].shown.record.caseload;
+        outlet_put_u64(outlet, load->since_height);
+        outlet_put_u64(outlet, load->lapsed);
     }
 }
 
@@ -187,6 +193,11 @@ enum status juries_load(struct machine *machine, struct reader *reader) {
         TRY(docket_log_load(machine, docket, reader));
         for (uint32_t m = 0; m < machine->topics.members; m++)
             TRY(juror_load(juries_juror(machine, slot, m), reader));
+        if (!juries_have_caseload(machine, slot)) continue;
+        struct caseload *load = &machine->topics.slots[slot].shown.record.caseload;
+        TRY(reader_u64_to(reader, machine->setting.height, &load->since_height));
+        TRY(reader_u64_to(reader, INT64_MAX, &load->lapsed));
+        if (load->since_height == 0) return STATUS_BAD_VALUE;
     }
     return STATUS_OK;
 }

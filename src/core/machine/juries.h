@@ -7,23 +7,30 @@
 #include "machine/jury_reads.h"
 #include "machine/row.h"
 
-/* Each ballot rewrites its row's page, so it is kept small: its word has the odds above the vote plus one, and its tag is its
- * number among its member's ballots. */
-void juries_fill_report(const struct juror *juror, const struct item_tell *tell, struct machine_report *report);
-struct docket_ballot juries_ballot(const struct machine_report *report);
-
+/* Whether the slot holds a calibrated jury under RULES_DOCKETS. */
+bool juries_have_caseload(const struct machine *machine, uint32_t slot);
 struct juror *juries_juror(const struct machine *machine, uint32_t topic, uint32_t member);
 /* Begins the records of a place's new holder. */
 void juries_admit(struct machine *machine, uint32_t member);
 
-/* For each touched row of a calibrated jury. True if the case still waits for a quorum, and its record and due time stay. */
+/* For each touched case: those who have voted on it are as active as its latest ballot. */
+void juries_note_activity(struct machine *machine, const struct row *row);
+/* That, before RULES_DOCKETS. True if the case still waits for a quorum, and its record and due time stay. */
 bool juries_collect(struct machine *machine, const struct row *row);
-/* Fills the belief of a case that is about to be sealed. Returns whether it has a verdict. */
-bool juries_judge(const struct machine *machine, const struct row *row, struct record_belief *belief);
+/* Whether so many further ballots can't change the outcome of a case. */
+bool juries_is_settled(const struct machine *machine, const struct row *row, uint32_t awaited);
+/* Fills the belief of a case that is about to be sealed. Returns whether it has a verdict. Without a quorum, no ballot counts. */
+bool juries_judge(const struct machine *machine, const struct row *row, bool has_quorum,
+                  struct record_belief *belief);
 /* For any jury's round that is sealed and dated, while the row still has its ballots. A calibrated jury's verdict goes into the log
  * here, and its leaf is returned; otherwise 0. */
 uint64_t juries_enter(struct machine *machine, const struct row *row, struct record_belief *verdict,
                       const struct machine_ports *ports);
+/* For a ballot that came after that. */
+void juries_count_answer(struct machine *machine, uint32_t topic, const struct record_belief *verdict,
+                         struct row_ballot ballot);
+/* Once such a round takes no more ballots. `begun_us` is 0 unless it is a case. */
+void juries_count_misses(struct machine *machine, const struct row *row, uint64_t begun_us);
 
 /* After the topics. Nothing before RULES_CALIBRATED. */
 void juries_save(const struct machine *machine, struct outlet *outlet);

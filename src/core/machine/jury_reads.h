@@ -28,5 +28,7 @@ struct juror_terms machine_juror_terms(const struct machine *machine, const stru
 uint64_t machine_stalled(const struct machine *machine, struct slice topic);
 /* Those of them that wait for this member. */
 uint64_t machine_stalled_for(const struct machine *machine, struct slice topic, uint32_t member);
+/* Whether the state has nothing of a case but that it was sealed. */
+bool machine_is_sealed_case(const struct machine *machine, const struct question_id *id);
 
 #endif

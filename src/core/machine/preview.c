@@ -46,6 +46,7 @@ static void preview_apply_to_subject(struct machine *machine, uint32_t member, c
     const struct hashed_item hashed = hashed_item_of(item, bytes);
     if (preview->setting.charged > machine->setting.charged + machine->setting.budget) return;
     if (subjects_check(machine, preview->row, &preview->id, member, &hashed) != STATUS_OK) return;
+    if (caseload_is_late_note(machine, item)) return;
     preview->row = subjects_apply(machine, preview_home(preview), preview->row, &preview->id, member, &hashed);
     preview->is_changed = true;
 }

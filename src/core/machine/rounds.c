@@ -1,5 +1,5 @@
 /* A report's first word is its value, or ROUND_HIDDEN. In a jury, a hidden vote's commitment follows. For a calibrated
- * one, see machine/juries.h. */
+ * one, see struct row_ballot. */
 #include "machine/rounds.h"
 
 #include "base/check.h"
@@ -97,12 +97,15 @@ enum status rounds_check_loaded(const struct topic_terms *terms, const struct ro
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
         row_report(row, i, &report);
-        int64_t value = row->is_case ? juries_ballot(&report).vote : report.ratios[0];
+        int64_t value = row->is_case ? row_ballot(row, i).vote : report.ratios[0];
         if ((!row->is_case && memcmp(report.tag, no_tag, sizeof no_tag) != 0) || !rounds_is_value(value))
             return STATUS_BAD_VALUE;
         if (topic_is_jury(terms) && (value < least || value >= terms->hypotheses_count)) return STATUS_BAD_VALUE;
     }
-    if (belief->is_closed != (row->reports == 0) || extra->closed_height > belief->height) return STATUS_BAD_VALUE;
+    if (row->reports == 0 && row->stage != CASE_NAMED) return STATUS_BAD_VALUE;
+    if (belief->is_closed != (row->reports == 0 || row->stage == CASE_SEALED) ||
+        extra->closed_height > belief->height)
+        return STATUS_BAD_VALUE;
     if (extra->closed_height > 0 && (belief->is_closed || !terms->jury.is_secret)) return STATUS_BAD_VALUE;
     if (topic_is_calibrated(terms) && !record_case_valid(belief)) return STATUS_BAD_VALUE;
     if (topic_is_jury(terms)) return STATUS_OK;
@@ -131,11 +134,11 @@ void rounds_read(const struct machine *machine, const struct row *row, const str
         struct machine_report report;
         row_report(row, i, &report);
         (void)member_set_add(&ret_round->heard, report.member);
-        if (row->is_case) ret_round->odds[report.member] = juries_ballot(&report).odds;
+        if (row->is_case) ret_round->odds[report.member] = row_ballot(row, i).odds;
         if (topic_is_jury(terms) && report.ratios[0] == ROUND_HIDDEN)
             (void)member_set_add(&ret_round->hidden, report.member);
         else
-            ret_round->values[report.member] = row->is_case ? juries_ballot(&report).vote : report.ratios[0];
+            ret_round->values[report.member] = row->is_case ? row_ballot(row, i).vote : report.ratios[0];
     }
 }
 

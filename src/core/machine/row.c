@@ -328,16 +328,61 @@ struct row *row_expire(struct row_home home, struct row *row, uint64_t now_us, u
     return row;
 }
 
+struct row *row_clear(struct row_home home, struct row *row) {
+    row_rebill_all(home, row, false);
+    return row_replace(home, row, 0, row->reports, slice_of(NULL, 0));
+}
+
 uint64_t row_next_end_us(const struct row *row, uint64_t lifetime_us) {
     uint64_t end_us = UINT64_MAX;
     for (uint32_t i = 0; i < row->reports; i++) end_us = num_min_u64(end_us, row_end_us(row, i, lifetime_us));
     return end_us;
 }
 
+/* Ballots. Each takes the room of a report with two words: its member, number and time, and its odds above its vote plus one. */
+
+enum { ROW_VOTE_BITS = 8 };
+
+struct row_ballot row_ballot(const struct row *row, uint32_t i) {
+    const uint8_t *key = row->data + row_offset(row, i);
+    uint64_t number, said = row_word(row, i, 1);
+    memcpy(&number, key + 1, sizeof number);
+    return (struct row_ballot){key[0], (uint8_t)said - 1, (uint32_t)(said >> ROW_VOTE_BITS), cbor_big_endian(number),
+                               row_word(row, i, 0)};
+}
+
+struct row *row_cast(struct row_home home, struct row *row, struct row_ballot ballot) {
+    uint8_t bytes[ROW_KEY_BYTES + 16];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    uint32_t at = row_first_of(row, ballot.member);
+    writer_put_u8(&writer, (uint8_t)ballot.member);
+    writer_put_u64(&writer, ballot.number);
+    writer_put_u64(&writer, ballot.cast_us);
+    writer_put_u64(&writer, (uint64_t)ballot.odds << ROW_VOTE_BITS | (uint8_t)(ballot.vote + 1));
+    row_rebill(home, row, ballot.member, 0, 1);
+    return row_replace(home, row, at, at, writer_slice(&writer));
+}
+
 /* The belief. */
 
 enum { ROW_OPEN, ROW_DECIDED, ROW_DISPUTED };
 enum { ROW_HEIGHT_FIELD = 3 };
+
+static void row_pack_clock(struct writer *writer, const struct case_clock *clock) {
+    const uint64_t numbers[] = {clock->stage, clock->quorum, clock->begun_us, clock->quorum_us, clock->due_us};
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) cbor_put_uint(writer, numbers[i]);
+}
+
+static enum status row_unpack_clock(struct reader *reader, struct case_clock *clock) {
+    uint32_t stage;
+    TRY(field_take_u32(reader, CASE_SEALED, &stage));
+    TRY(field_take_u32(reader, MEMBERS_MAX, &clock->quorum));
+    TRY(cbor_take_uint(reader, &clock->begun_us));
+    TRY(cbor_take_uint(reader, &clock->quorum_us));
+    TRY(cbor_take_uint(reader, &clock->due_us));
+    clock->stage = (enum case_stage)stage;
+    return stage != CASE_NAMED ? STATUS_OK : STATUS_NOT_CANONICAL;
+}
 
 /* A sealed round has no reports to count. */
 static void row_pack_round(struct writer *writer, const struct record_belief *belief, const struct row_extra *extra) {
@@ -348,6 +393,7 @@ static void row_pack_round(struct writer *writer, const struct record_belief *be
     if (record_belief_is_case(belief)) {
         cbor_put_uint(writer, belief->odds);
         cbor_put_uint(writer, belief->heads);
+        if (extra->clock.stage != CASE_NAMED) row_pack_clock(writer, &extra->clock);
     }
     if (belief->mode != MODE_NUMBER) return;
     cbor_put_int(writer, belief->tolerance);
@@ -366,6 +412,7 @@ static enum status row_unpack_round(struct reader *reader, struct record_belief 
     if (record_belief_is_case(belief)) {
         TRY(field_take_u32(reader, UINT32_MAX, &belief->odds));
         TRY(field_take_u32(reader, MEMBERS_MAX, &belief->heads));
+        if (reader->bytes > 0) TRY(row_unpack_clock(reader, &extra->clock));
     }
     if (belief->mode != MODE_NUMBER) return STATUS_OK;
     TRY(cbor_take_int(reader, &belief->tolerance));
@@ -626,9 +673,11 @@ enum status row_load(struct row_home home, struct row **row, const struct topic_
         return STATUS_BAD_VALUE;
     if (roster->rules < RULES_BUDGETS && !charges_equal(&extra.charges, &(struct charges){.is_hole = false}))
         return STATUS_BAD_VALUE;
+    if (roster->rules < RULES_DOCKETS && extra.clock.stage != CASE_NAMED) return STATUS_BAD_VALUE;
     if (count * row_report_bytes((*row)->words) > room_bytes) return STATUS_STATE_FULL;
     *row = row_set_packed(home, row_replace(home, *row, 0, 0, reports), packed);
     (*row)->flags = 0;
+    (*row)->stage = extra.clock.stage & CASE_SEALED;
     (*row)->inside = row_inside_of(&extra);
     TRY(row_check_reports(*row, topic_is_list(terms), roster, now_us));
     row_rebill_all(home, *row, true);

@@ -25,6 +25,14 @@ enum row_flag {
     ROW_EVICTED = 8, /* it is empty, and its room is needed */
 };
 
+/* How far a calibrated jury's case has come (machine/caseload.h). Any other row stays at the first. */
+enum case_stage {
+    CASE_NAMED,
+    CASE_BEGUN,
+    CASE_STALLED, /* begun a window ago, and without its quorum */
+    CASE_SEALED,  /* early, and still taking ballots for the members' records */
+};
+
 struct row {
     struct trie_leaf leaf;
     struct extent *extent;   /* NULL: loose */
@@ -38,6 +46,7 @@ struct row {
     uint8_t flags;
     bool is_case : 1;   /* of a calibrated jury; its creator sets this */
     bool is_marked : 1; /* each report has one more word, for its marks; once one has needed it, they keep it */
+    unsigned stage : 2; /* a copy of its clock's */
     uint8_t inside;     /* a copy of what the rows inside it need of its extra */
     uint8_t data[];     /* subject, reports, belief */
 };
@@ -87,11 +96,33 @@ struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
 /* Drops the reports that have ended by `now_us`, and those of absent members. With a `now_us` of 0, none has. */
 struct row *row_expire(struct row_home home, struct row *row, uint64_t now_us, uint64_t lifetime_us,
                        const struct member_set *absent);
+struct row *row_clear(struct row_home home, struct row *row);
 /* Writes who reports which ratios, and how far they reach, which is all that a list's belief takes from the row. False if they
  * don't fit. */
 bool row_ratios(const struct row *row, struct writer *writer);
 /* When its next report ends; UINT64_MAX without any. */
 uint64_t row_next_end_us(const struct row *row, uint64_t lifetime_us);
+
+/* What a calibrated jury's case has in place of reports. */
+struct row_ballot {
+    uint32_t member;
+    int32_t vote; /* as in wire/round.h */
+    uint32_t odds;
+    uint64_t number; /* among its member's ballots */
+    uint64_t cast_us;
+};
+struct row_ballot row_ballot(const struct row *row, uint32_t i);
+/* The member must have none yet. */
+struct row *row_cast(struct row_home home, struct row *row, struct row_ballot ballot);
+
+/* All zeros until the case has begun. */
+struct case_clock {
+    enum case_stage stage;
+    uint32_t quorum; /* as it began */
+    uint64_t begun_us;
+    uint64_t quorum_us; /* when its window began; 0: not yet */
+    uint64_t due_us;
+};
 
 /* What the list says about all inside a cover in transit. */
 enum transit {
@@ -108,6 +139,7 @@ struct row_extra {
     uint32_t list_support;  /* as in struct list_entry */
     uint64_t closed_height; /* of an open round whose secret ballots are being opened; otherwise 0 */
     uint64_t until_us;      /* as in struct machine_round */
+    struct case_clock clock;
     /* Of a list's row, once it was evaluated under RULES_WITNESSES. */
     bool is_placed;
     struct placement placement;

@@ -38,7 +38,9 @@ static bool snapshot_is_committed_to(const struct machine *machine) {
 static bool is_paged(const struct machine *machine) { return machine->membership.roster.rules > 1; }
 
 static uint32_t snapshot_pages_count(const struct machine *machine) {
-    return is_paged(machine) ? pages_count(&machine->registry) + machine->extents.pages : 0;
+    return is_paged(machine) ? pages_count(&machine->registry) + sealed_ids_full_pages(&machine->subjects.sealed) +
+                                   machine->extents.pages
+                             : 0;
 }
 
 /* Whether the work since the last snapshot justifies another. Pages count as free, except that those of rows
@@ -130,6 +132,7 @@ static void snapshot_save_state(const struct machine *machine, bool is_finished,
         uint32_t count = question != NULL ? question_pages(question) : 0;
         for (uint32_t page = 0; page < count; page++) question_save_page(question, page, outlet);
     }
+    sealed_ids_save_pages(&machine->subjects.sealed, outlet);
 }
 
 _Static_assert(SNAPSHOT_CHUNK_BYTES + MEMBERSHIP_SCRATCH_BYTES <= SCRATCH_BYTES,
@@ -152,6 +155,7 @@ static void snapshot_hand_over(struct machine *machine, bool is_finished, outlet
     save_rest(machine, is_finished, &outlet);
     outlet_close(&outlet);
     if (is_paged(machine)) pages_each(&machine->pages, &machine->registry, machine->membership.roster.epoch, visitor);
+    sealed_ids_each_page(&machine->subjects.sealed, visitor);
     extents_each_page(&machine->extents, visitor->shared, visitor->context);
 }
 

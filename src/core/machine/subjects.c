@@ -220,6 +220,8 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
     uint64_t price = subjects_price_of(&target);
     if (!topic_is_list(&target.record->terms)) {
         struct machine_report own;
+        if (row == NULL && sealed_ids_have(&machine->subjects.sealed, id))
+            return caseload_is_late_note(machine, item) ? STATUS_OK : STATUS_QUESTION_CLOSED;
         if (row == NULL && tombstones_have(rounds_tombstones(machine, &target.record->terms), id))
             return STATUS_QUESTION_CLOSED;
         TRY(rounds_check(target.record, row, target.subject, member, item));
@@ -244,14 +246,17 @@ static struct row *subjects_tell(const struct machine *machine, struct row_home 
                                  uint32_t member, const struct hashed_item *hashed) {
     const struct topic_terms *terms = &subjects_topic(machine, row)->terms;
     const struct item_tell *tell = &hashed->item->tell;
+    if (row->is_case)
+        return row_cast(home, row,
+                        (struct row_ballot){member, (int32_t)tell->loglik[0], tell->odds,
+                                            juries_juror(machine, row->topic, member)->cast,
+                                            machine->setting.now_us});
     struct machine_report report = {.member = member, .told_us = machine->setting.now_us};
     if (topic_is_list(terms)) {
         int64_t last = tell->loglik_count > 1 ? tell->loglik[tell->loglik_count - 1] : 0;
         report.marks = tell->marks;
         memcpy(report.tag, hashed->observation.bytes, OBSERVATION_TAG_BYTES);
         for (uint32_t j = 0; j + 1 < row->words; j++) report.ratios[j] = tell->loglik[j] - last;
-    } else if (row->is_case) {
-        juries_fill_report(juries_juror(machine, row->topic, member), tell, &report);
     } else {
         rounds_fill_report(terms, tell, &report);
     }
@@ -281,6 +286,11 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
     struct row *row = (struct row *)trie_search(home.trie, &key, &route);
     struct subjects_target target;
     TRY(subjects_check(machine, row, id, member, hashed));
+    if (row == NULL && caseload_is_late_note(machine, hashed->item)) {
+        MUST(subjects_target_of(machine, NULL, hashed->item, &target));
+        juries_juror(machine, target.topic, member)->active_us = machine->setting.now_us;
+        return STATUS_OK;
+    }
     if (row == NULL && hashed->item->kind == ITEM_TELL && hashed->item->tell.is_value) {
         MUST(subjects_target_of(machine, NULL, hashed->item, &target));
         if (rounds_is_early(&target.record->terms, target.subject, machine->setting.now_us))
@@ -292,14 +302,16 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
     machine->subjects.items++;
     row = subjects_apply(machine, home, row, id, member, hashed);
     subjects_enlist(&machine->subjects, row);
-    if (row->is_case) juries_juror(machine, row->topic, member)->cast++;
+    if (row->is_case) caseload_on_ballot(machine, row, member);
     return STATUS_OK;
 }
 
 void subjects_depart(struct machine *machine, const struct member_set *absent) {
     const struct trie *trie = &machine->subjects.trie;
     for (struct trie_leaf *leaf = trie_next(trie, NULL); leaf != NULL;) {
+        caseload_count(machine, (struct row *)leaf, false);
         struct row *row = row_expire(subjects_home(machine), (struct row *)leaf, 0, 0, absent);
+        caseload_count(machine, row, true);
         if (row->flags & ROW_CHANGED) subjects_touch(machine, row);
         leaf = trie_next(trie, &row->leaf.key);
     }

@@ -6,9 +6,11 @@
 #define MACHINE_SUBJECTS_H
 
 #include "belief/listing.h"
+#include "machine/caseload.h"
 #include "machine/covers.h"
 #include "machine/juries.h"
 #include "machine/rounds.h"
+#include "machine/sealed_ids.h"
 #include "machine/topics.h"
 
 /* How long an empty row waits for a client that knows only its id, unless room is tight. */
@@ -40,6 +42,7 @@ struct subjects {
     struct subjects_import *import;
     struct memo *memos;
     struct trie_run *unhashed; /* rows that were settled or admitted, until subjects_seal */
+    struct sealed_ids sealed;
 };
 
 static inline uint64_t subjects_after(uint64_t time_us, uint64_t duration_us) {
@@ -95,6 +98,12 @@ const struct listing *subjects_unpack(const struct machine *machine, const struc
 /* Brings the row's belief up to date with its reports. False if it was, and nothing else about the row has changed. */
 bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,
                        struct row_extra *extra);
+uint64_t subjects_due_us(const struct row *row, const struct record_belief *belief, const struct row_extra *extra);
+/* Drops the reports of those who have left, or all if the topic ends. With `may_age`, also the old ones. */
+struct row *subjects_expire(struct machine *machine, const struct topic_slot *topic, struct row *row, bool may_age);
+/* Gives a round a new record, and tells of it. It deletes one that has no reports and is not kept. */
+void subjects_store_round(struct machine *machine, struct row *row, struct record_belief *belief,
+                          struct row_extra *extra, const struct machine_ports *ports);
 /* Enters a row that came with its belief, as row_belief gives it, into the trie and the list. It must not change
  * while it is in `unhashed`. */
 void subjects_admit(struct machine *machine, struct row *row, const struct record_belief *belief,

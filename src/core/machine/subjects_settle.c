@@ -102,6 +102,7 @@ bool subjects_evaluate(const struct machine *machine, const struct row *row, str
                        struct row_extra *extra) {
     uint32_t verdict = subjects_verdict(belief);
     struct kin kin;
+    if (row->stage == CASE_SEALED) return false;
     covers_find(machine, row->topic, row_subject(row), row, &kin);
     if (record_belief_is_round(belief))
         (void)rounds_evaluate(machine, row, extra, belief);
@@ -122,8 +123,8 @@ struct list_entry *subjects_entry(const struct row *row, const struct record_bel
 }
 
 /* Ballots no longer expire once they are being opened. A cover in transit stays due, and so holds settled_us back. */
-static uint64_t subjects_due_us(const struct row *row, const struct record_belief *belief,
-                                const struct row_extra *extra) {
+uint64_t subjects_due_us(const struct row *row, const struct record_belief *belief, const struct row_extra *extra) {
+    if (extra->clock.stage != CASE_NAMED) return extra->clock.due_us;
     if (extra->transit_us > 0) return extra->transit_us;
     if (row->reports == 0) return extra->kept_until_us;
     if (extra->closed_height > 0) return extra->until_us;
@@ -187,17 +188,14 @@ void subjects_admit(struct machine *machine, struct row *row, const struct recor
     budgets_recharge(&topic->budgets, row_subject(row), &(struct charges){.is_hole = false}, &extra->charges);
     subjects_requeue(machine, &machine->subjects.empty, row, 0, extra->kept_until_us);
     subjects_requeue(machine, &machine->subjects.opening, row, 0, extra->closed_height);
+    caseload_count(machine, row, true);
     topic->shown.subjects++;
 }
 
-static const struct member_set subjects_everybody = {{UINT64_MAX, UINT64_MAX, UINT64_MAX, UINT64_MAX}};
-_Static_assert(MEMBER_SET_WORDS == 4, "that is everybody");
-
-static struct row *subjects_expire(struct machine *machine, const struct topic_slot *topic, struct row *row,
-                                   bool may_age) {
+struct row *subjects_expire(struct machine *machine, const struct topic_slot *topic, struct row *row, bool may_age) {
+    if (topic->is_ending) return row_clear(subjects_home(machine), row);
     return row_expire(subjects_home(machine), row, may_age ? machine->setting.now_us : 0,
-                      topic->shown.record.terms.lifetime_us,
-                      topic->is_ending ? &subjects_everybody : &machine->membership.roster.absent);
+                      topic->shown.record.terms.lifetime_us, &machine->membership.roster.absent);
 }
 
 /* 0 if the row has reports, or is to be forgotten. */
@@ -245,6 +243,11 @@ static void subjects_store(struct machine *machine, struct row *row, struct reco
     topic->subjects--;
 }
 
+void subjects_store_round(struct machine *machine, struct row *row, struct record_belief *belief,
+                          struct row_extra *extra, const struct machine_ports *ports) {
+    subjects_store(machine, row, belief, extra, (struct subjects_listed){0}, ports);
+}
+
 static void subjects_settle_listed(struct machine *machine, struct topic_slot *topic, struct row *row,
                                    struct kin *kin, const struct machine_ports *ports) {
     struct record_belief belief;
@@ -277,7 +280,7 @@ static void subjects_settle_listed(struct machine *machine, struct topic_slot *t
 static struct row *subjects_seal_round(struct machine *machine, struct row *row, bool is_decided,
                                        struct record_belief *belief, struct row_extra *extra,
                                        const struct machine_ports *ports) {
-    if (record_belief_is_case(belief)) is_decided = juries_judge(machine, row, belief);
+    if (record_belief_is_case(belief)) is_decided = juries_judge(machine, row, true, belief);
     rounds_judge_readings(machine, row, extra, belief, is_decided);
     belief->is_closed = true;
     belief->status = is_decided ? QUESTION_DECIDED : QUESTION_UNDECIDED;
@@ -289,7 +292,9 @@ static struct row *subjects_seal_round(struct machine *machine, struct row *row,
     row_point_texts(row, belief);
     (void)subjects_date(&machine->setting, row, true, belief, extra);
     extra->verdict_leaf = juries_enter(machine, row, belief, ports);
-    return row_expire(subjects_home(machine), row, 0, 0, &subjects_everybody);
+    uint32_t begun = quorum_minority(machine->setting.context.heads) + 1;
+    juries_count_misses(machine, row, row->is_case ? rounds_enough_us(machine, row, begun) : 0);
+    return row_clear(subjects_home(machine), row);
 }
 
 /* A round that loses all its reports leaves without a verdict. Without a log, none is sealed. */
@@ -309,7 +314,7 @@ static void subjects_settle_round(struct machine *machine, const struct topic_sl
     row_point_texts(row, &belief);
     bool has_changed = subjects_date(&machine->setting, row, is_sealed, &belief, &extra);
     row->flags = 0;
-    if (has_changed) subjects_store(machine, row, &belief, &extra, (struct subjects_listed){0}, ports);
+    if (has_changed) subjects_store_round(machine, row, &belief, &extra, ports);
 }
 
 /* A sealed round never changes. Under new terms its record would, so then it leaves too. */
@@ -321,17 +326,19 @@ static void subjects_settle_sealed(struct machine *machine, const struct record_
     bool stays = !(row->flags & (ROW_CHANGED | ROW_EVICTED)) && extra.kept_until_us > machine->setting.now_us;
     row->flags = 0;
     if (stays) return;
-    if (machine->setting.rules >= RULES_ONE_VERDICT)
+    if (juries_have_caseload(machine, row->topic))
+        sealed_ids_add(&machine->subjects.sealed, row->topic, &belief.question, extra.kept_until_us);
+    else if (machine->setting.rules >= RULES_ONE_VERDICT)
         tombstones_add(rounds_tombstones(machine, &topic->terms), &belief.question);
     subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, 0);
     extra.kept_until_us = 0;
-    subjects_store(machine, row, &belief, &extra, (struct subjects_listed){0}, ports);
+    subjects_store_round(machine, row, &belief, &extra, ports);
 }
 
 static bool subjects_is_sealed(const struct record_topic *topic, const struct row *row) {
     struct record_belief belief;
     struct row_extra extra;
-    if (row->reports > 0) return false;
+    if (row->reports > 0 || row->stage != CASE_NAMED) return false;
     row_belief(row, topic, &belief, &extra);
     return belief.is_closed;
 }
@@ -345,10 +352,12 @@ static void subjects_settle_row(struct machine *machine, struct row *row, struct
     topic->unrevised -= is_unrevised;
     if (topic_is_list(&topic->shown.record.terms))
         subjects_settle_listed(machine, topic, row, kin, ports);
-    else if (row->is_case && juries_collect(machine, row))
-        row->flags = 0;
     else if (subjects_is_sealed(&topic->shown.record, row))
         subjects_settle_sealed(machine, is_unrevised ? &topic->former : &topic->shown.record, row, ports);
+    else if (juries_have_caseload(machine, row->topic))
+        caseload_settle(machine, row, is_unrevised, ports);
+    else if (row->is_case && juries_collect(machine, row))
+        row->flags = 0;
     else
         subjects_settle_round(machine, topic, row, ports);
     touched->leaf = NULL;
@@ -438,6 +447,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     machine->work += SUBJECT_WORK * subjects->touched_count;
     subjects->touched_count = subjects->urls_touched = subjects->items = 0;
     subjects_seal(machine);
+    sealed_ids_expire(&subjects->sealed, machine->topics.used, now_us);
 }
 
 /* Even an idle group needs the first block of an epoch that brings topics or a budget, or that may change a list. */

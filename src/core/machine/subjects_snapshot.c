@@ -3,7 +3,8 @@
 #include "wire/field.h"
 #include "wire/round.h"
 
-OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 96 + TOPICS_MAX * sizeof(struct cover_tree));
+OUTLET_COVERS(struct subjects,
+              3 * sizeof(struct trie) + 96 + sizeof(struct sealed_ids) + TOPICS_MAX * sizeof(struct cover_tree));
 
 size_t subjects_saved_bytes(const struct row *row) { return 1 + 2 + row->subject_bytes + row_saved_bytes(row); }
 
@@ -22,6 +23,7 @@ void subjects_save(const struct machine *machine, struct outlet *outlet) {
     juries_save(machine, outlet);
     for (uint32_t kind = 0; kind < 2 && machine->setting.rules >= RULES_ONE_VERDICT; kind++)
         tombstones_save(&machine->tombstones[kind], outlet);
+    if (machine->setting.rules >= RULES_DOCKETS) sealed_ids_save(&machine->subjects.sealed, outlet);
     sweep_save(&machine->sweep, machine_places(machine), outlet);
     extents_save(&machine->extents, outlet);
 }
@@ -93,6 +95,7 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     TRY(juries_load(machine, reader));
     for (uint32_t kind = 0; kind < 2 && machine->setting.rules >= RULES_ONE_VERDICT; kind++)
         TRY(tombstones_load(&machine->tombstones[kind], reader));
+    if (machine->setting.rules >= RULES_DOCKETS) TRY(sealed_ids_load(&machine->subjects.sealed, reader, pages));
     TRY(sweep_load(&machine->sweep, machine_places(machine), machine->setting.now_us, reader));
     TRY(subjects_load_rows(machine, reader, pages));
     subjects_place_terms(machine);

@@ -15,7 +15,7 @@ bool machine_topic_next(const struct machine *machine, struct slice after, struc
         if (!slice_precedes(after, topic->record.name)) continue;
         if (next == NULL || slice_precedes(topic->record.name, next->record.name)) next = topic;
     }
-    if (next != NULL) *ret_topic = *next;
+    if (next != NULL) MUST(machine_find_topic(machine, next->record.name, ret_topic));
     return next != NULL;
 }
 
@@ -23,6 +23,7 @@ enum status machine_find_topic(const struct machine *machine, struct slice name,
     uint32_t slot;
     TRY(topic_table_find(&machine->topics, name, &slot));
     *ret_topic = machine->topics.slots[slot].shown;
+    ret_topic->subjects += machine->subjects.sealed.current[slot];
     return STATUS_OK;
 }
 
@@ -67,7 +68,8 @@ struct machine_question subjects_question_at(const struct machine *machine, uint
     const struct row *row = subjects_row_at(index);
     const struct record_topic *topic = subjects_topic(machine, row);
     struct row_extra extra = row_glance(row);
-    if (topic_is_list(&topic->terms) || row->reports > 0) return subjects_question_of(row, NULL, &extra);
+    if (topic_is_list(&topic->terms) || (row->reports > 0 && row->stage != CASE_SEALED))
+        return subjects_question_of(row, NULL, &extra);
     struct record_belief belief;
     row_belief(row, topic, &belief, &extra);
     return subjects_question_of(row, &belief, &extra);

@@ -172,6 +172,9 @@ static void topic_begin(struct topic_table *table, const struct setting *setting
     uint32_t slot = (uint32_t)__builtin_ctzll(~table->used);
     topic_adopt(table, slot, bytes, setting->height);
     if (setting->rules < RULES_CALIBRATED) return;
+    struct record_topic *record = &table->slots[slot].shown.record;
+    bool has_caseload = setting->rules >= RULES_DOCKETS && topic_is_calibrated(&record->terms);
+    record->caseload = (struct caseload){.since_height = has_caseload ? setting->height : 0};
     table->slots[slot].docket = (struct docket){.decided = 0};
     for (uint32_t m = 0; m < table->members; m++)
         table->voters[m].jurors[slot] = (struct juror){.since_height = setting->height};
@@ -331,6 +334,8 @@ static void topic_update_leaf(struct topic_table *table, struct pool *pool, stru
     trie_seal(&topic->list);
     topic->shown.record.list = trie_root(&topic->list);
     topic->shown.record.entries = topic->list.count;
+    if (topic->shown.record.caseload.since_height > 0)
+        topic->shown.record.caseload.sealed = topic->docket.sealed.number;
     record_topic_put(&writer, &topic->shown.record);
     CHECK(writer_status(&writer) == STATUS_OK);
     trie_leaf_set(&topic->leaf, writer_slice(&writer), TRIE_NEVER);
@@ -413,6 +418,7 @@ static enum status topic_load(struct topic_table *table, uint32_t slot, const st
     if (item.topic.is_end || (slot == 0) != slice_equal(item.topic.name, slice_of_text(TOPIC_THREATS)))
         return STATUS_BAD_VALUE;
     if (topic_is_calibrated(&item.topic.terms) && setting->rules < RULES_CALIBRATED) return STATUS_BAD_VALUE;
+    if (jury_has_timing(&item.topic.terms.jury) && setting->rules < RULES_DOCKETS) return STATUS_BAD_VALUE;
     if (slot == 0 && !topic_is_list(&item.topic.terms)) return STATUS_BAD_VALUE;
     if (topic_table_search(table, item.topic.name, &other) == STATUS_OK) return STATUS_DUPLICATE;
     topic_adopt(table, slot, bytes, height);

@@ -175,7 +175,7 @@ struct first_asker_outcome first_asker_play(const struct first_asker_plan *plan,
     game->group = group_new_within(plan->members, plan->is_ownerless ? RULES_NEWEST : RULES_TRIMMED, budget);
     game->result.claim = CLAIM_LEAF;
     game->result.roster = *group_roster(game->group);
-    group_listen(game->group, (struct group_ears){game, ploy_on_refused, NULL});
+    group_listen(game->group, (struct group_ears){.context = game, .refused = ploy_on_refused});
     for (uint32_t coin = 0; coin < outcome.coins; coin++) {
         char subject[24];
         (void)snprintf(subject, sizeof subject, "coin %u", coin);

@@ -229,9 +229,13 @@ static enum status group_read_batch(void *context, const struct hash *hash, stru
 static void group_on_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *hash) {
     struct group *group = context;
     struct record_suspicion suspicion;
+    struct record_belief verdict;
+    enum record_kind kind;
     (void)index;
     (void)hash;
     group_keep_leaf(group, bytes);
+    if (group->ears.judged != NULL && record_belief_read(bytes, &kind, &verdict) == STATUS_OK)
+        group->ears.judged(group->ears.context, &verdict);
     if (group->ears.alarmed != NULL && bytes.bytes <= RECORD_SUSPICION_BYTES_MAX &&
         record_suspicion_read(bytes, &suspicion) == STATUS_OK)
         group->ears.alarmed(group->ears.context, &suspicion);

@@ -10,11 +10,12 @@
 
 struct group;
 
-/* Optional callbacks for refusals and alarms during execution. */
+/* Optional callbacks for refusals, alarms and verdicts during execution. */
 struct group_ears {
     void *context;
     void (*refused)(void *context, uint32_t member, const struct item *item, enum status why);
     void (*alarmed)(void *context, const struct record_suspicion *suspicion);
+    void (*judged)(void *context, const struct record_belief *verdict);
 };
 
 /* A group with the default threshold. Aborts if out of memory. */

@@ -8,6 +8,7 @@
 #include "conformal/conformal.h"
 #include "lab/group.h"
 #include "machine/topic_reads.h"
+#include "wire/line.h"
 #include "wire/round.h"
 
 #define MODELS_TOPIC "models"
@@ -19,7 +20,7 @@ struct models_play {
     uint32_t one_in;
     uint32_t liars; /* a bit for each member */
     struct group *group;
-    uint32_t decided, wrong;
+    uint32_t sealed, decided, wrong;
 };
 
 /* On the heap. */
@@ -104,15 +105,17 @@ static void models_play_block(struct models_play *play, uint32_t first, uint32_t
         group_emit_batch(play->group, m, machine_time_us(machine) + 1, false);
     }
     group_block(play->group);
-    for (uint32_t i = 0; i < count; i++) {
-        struct record_belief belief;
-        uint64_t index;
-        MUST(machine_find_question(machine, &ids[i], &index));
-        MUST(machine_belief_at(machine, index, &belief));
-        CHECK(belief.is_closed && belief.items == n);
-        play->decided += belief.status == QUESTION_DECIDED;
-        play->wrong += belief.status == QUESTION_DECIDED && belief.top != play->table->truths[first + i];
-    }
+}
+
+/* A subject is its row's number. */
+static void models_on_verdict(void *context, const struct record_belief *verdict) {
+    struct models_play *play = context;
+    uint64_t row;
+    MUST(line_decimal(verdict->about.subject, &row));
+    CHECK(verdict->items == play->table->members);
+    play->sealed++;
+    play->decided += verdict->status == QUESTION_DECIDED;
+    play->wrong += verdict->status == QUESTION_DECIDED && verdict->top != play->table->truths[row];
 }
 
 struct models_outcome models_attack(const struct models_table *table, uint32_t one_in) {
@@ -122,9 +125,11 @@ struct models_outcome models_attack(const struct models_table *table, uint32_t o
     for (uint32_t liars = 0; liars < 1u << table->members; liars++) {
         if (liars != 0 && (uint32_t)__builtin_popcount(liars) != quorum_minority(table->members)) continue;
         struct models_play play = {table, ballots, one_in, liars, .group = group_new(table->members)};
+        group_listen(play.group, (struct group_ears){.context = &play, .judged = models_on_verdict});
         models_found_jury(&play);
         for (uint32_t first = table->known; first < table->rows; first += MODELS_BLOCK_CASES)
             models_play_block(&play, first, (uint32_t)num_min_u64(MODELS_BLOCK_CASES, table->rows - first));
+        CHECK(play.sealed == table->rows - table->known);
         group_free(play.group);
         if (liars == 0)
             outcome = (struct models_outcome){play.decided, play.wrong, 0};

@@ -80,7 +80,7 @@ void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_
     struct precision_pool row = {.amount = amount, .lowest_weight = UINT32_MAX};
     struct record_belief belief;
     uint64_t index;
-    group_listen(group, (struct group_ears){&row.alarms, NULL, precision_on_alarm});
+    group_listen(group, (struct group_ears){.context = &row.alarms, .alarmed = precision_on_alarm});
     struct question_id question = precision_ask(group);
     row.sum = tell_pieces(group, &question, amount, pieces);
     const struct machine *machine = group_machine(group);

@@ -58,7 +58,7 @@ static struct run *lab_run_new(const struct lab_config *config, uint64_t seed, s
     if (config->is_endless) run->config.rounds = UINT32_MAX;
     run->figures = figures;
     run->group = group_new(config->members);
-    group_listen(run->group, (struct group_ears){run, lab_run_on_refused, lab_run_on_alarm});
+    group_listen(run->group, (struct group_ears){run, lab_run_on_refused, lab_run_on_alarm, NULL});
     run->honest = calloc((size_t)config->members * config->hypotheses, sizeof *run->honest);
     CHECK(run->honest != NULL);
     struct prng prng = prng_seeded(seed);

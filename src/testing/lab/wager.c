@@ -119,7 +119,7 @@ static void wager_ask(struct wager_game *game) {
         item.ask.window_us = QUESTION_WINDOW_DEFAULT_US;
     }
     game->group = group_new(game->wager->members);
-    group_listen(game->group, (struct group_ears){game, wager_on_refused, NULL});
+    group_listen(game->group, (struct group_ears){.context = game, .refused = wager_on_refused});
     for (uint32_t q = 0; q < game->count; q++) {
         char title[24];
         item.ask.title = slice_of(title, (size_t)snprintf(title, sizeof title, "coin %u", q));

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "../crypto/seeded.h"
+#include "base/region.h"
 #include "machine/state.h"
 #include "stage.h"
 #include "wire/round.h"
@@ -14,6 +15,7 @@
 enum { JURORS = 7, JURORS_ONE_IN = 20, JURORS_NEEDED = 50 };
 
 static bool jurors_are_at_scale;
+static uint32_t jurors_rules;
 
 static struct item jurors_proposal(uint32_t one_in) {
     struct item item = {.kind = ITEM_TOPIC, .topic.name = slice_of_text("t")};
@@ -26,16 +28,18 @@ static void jurors_agree(struct stage *stage, struct item item) {
     for (uint32_t m = 0; m < 6; m++) assert_int_equal(stage_say(stage, m, item, NULL), STATUS_OK);
 }
 
-static struct stage jurors_stage(uint64_t budget) {
+static struct stage jurors_stage_under(uint32_t rules, uint64_t budget) {
     struct stage stage = stage_new(JURORS);
     struct genesis genesis;
     world_genesis(JURORS, budget, &genesis);
-    genesis.rules = RULES_CALIBRATED;
+    genesis.rules = rules;
     world_free(stage.world);
     stage.world = world_new_with_interval(&genesis, stage.book, SNAPSHOT_INTERVAL);
     jurors_agree(&stage, jurors_proposal(JURORS_ONE_IN));
     return stage;
 }
+
+static struct stage jurors_stage(uint64_t budget) { return jurors_stage_under(jurors_rules, budget); }
 
 /* Valid until the next. */
 static struct item jurors_ballot(const struct stage *stage, uint32_t number, int64_t vote, uint32_t odds) {
@@ -270,6 +274,202 @@ static void a_year_of_cases_leaves_the_state_level_and_its_first_day_provable(vo
     stage_end(&stage);
 }
 
+/* From RULES_DOCKETS on. */
+
+static struct item jurors_timing(uint64_t deadline_us, bool is_early) {
+    struct item item = jurors_proposal(JURORS_ONE_IN);
+    item.topic.terms.jury = (struct jury_terms){.deadline_us = deadline_us, .is_early = is_early};
+    return item;
+}
+
+static void jurors_change(struct stage *stage, struct reconfigure change) {
+    jurors_agree(stage, (struct item){.kind = ITEM_RECONFIGURE, .reconfigure = change});
+    stage_wait(stage, 1);
+}
+
+static struct machine_topic jurors_topic(const struct stage *stage) {
+    struct machine_topic topic;
+    assert_int_equal(machine_find_topic(machine_of(stage), slice_of_text("t"), &topic), STATUS_OK);
+    return topic;
+}
+
+static bool jurors_have(const struct stage *stage, uint64_t sealed, uint64_t pending, uint64_t lapsed) {
+    const struct caseload load = jurors_topic(stage).record.caseload;
+    return load.sealed == sealed && load.pending == pending && load.lapsed == lapsed;
+}
+
+static uint64_t jurors_stalled_for(const struct stage *stage, uint32_t member) {
+    return machine_stalled_for(machine_of(stage), slice_of_text("t"), member);
+}
+
+/* Case i gets 7 - i ballots. */
+static void jurors_cast_fewer_and_fewer(struct stage *stage) {
+    for (uint32_t m = 0; m < JURORS; m++) assert_int_equal(jurors_cast(stage, m, 0, JURORS - m, 1), 0);
+}
+
+static void each_begun_case_is_sealed_pending_or_lapsed_and_those_of_a_minority_are_not(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    (void)state;
+    jurors_cast_fewer_and_fewer(&stage);
+    assert_true(jurors_have(&stage, 1, 4, 0) && jurors_stalled_for(&stage, 6) == 0);
+    stage_check_snapshot(&stage, JURORS_WINDOW_US);
+    assert_true(jurors_have(&stage, 2, 3, 0));
+    for (uint32_t m = 2; m < 6; m++) assert_int_equal(jurors_stalled_for(&stage, m), m - 2);
+    assert_int_equal(jurors_cast(&stage, 6, 2, 4, 1), 0);
+    assert_true(jurors_stalled_for(&stage, 5) == 2 && jurors_stalled_for(&stage, 6) == 1);
+    stage_check_snapshot(&stage, 30 * JURORS_DAY_US);
+    stage_check_snapshot(&stage, 1);
+    assert_true(jurors_have(&stage, 3, 0, 2) && machine_subjects_count(machine_of(&stage)) == 0);
+    for (uint32_t m = 0; m < JURORS; m++) assert_int_equal(jurors_stalled_for(&stage, m), 0);
+    stage_end(&stage);
+}
+
+static void a_deadline_gives_each_begun_case_a_row_but_no_verdict_without_a_quorum(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    struct docket_entry entry;
+    (void)state;
+    jurors_agree(&stage, jurors_timing(JURORS_WINDOW_US / 2, false));
+    jurors_cast_fewer_and_fewer(&stage);
+    stage_check_snapshot(&stage, JURORS_WINDOW_US / 4);
+    assert_true(jurors_have(&stage, 1, 4, 0));
+    stage_check_snapshot(&stage, JURORS_WINDOW_US / 4);
+    assert_true(jurors_have(&stage, 5, 0, 0));
+    for (uint32_t number = 1; number <= 5; number++) {
+        const struct record_belief verdict = jurors_verdict(&stage, number, &entry);
+        assert_int_equal(verdict.odds, verdict.items >= 6 ? JURORS_ONE_IN : 0);
+    }
+    assert_int_equal(jurors_cast(&stage, 6, 1, 7, 1), 4);
+    stage_end(&stage);
+}
+
+static void liars_who_join_one_members_old_case_get_nobody_named(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    (void)state;
+    jurors_agree(&stage, jurors_timing(JURORS_WINDOW_US, false));
+    for (uint32_t m = 0; m < JURORS; m++) (void)jurors_cast(&stage, m, 0, m == 0 ? 2 : 1, 1);
+    for (uint32_t m = 5; m < JURORS; m++) (void)jurors_cast(&stage, m, 1, 2, 1);
+    stage_wait(&stage, JURORS_WINDOW_US);
+    assert_true(jurors_have(&stage, 2, 0, 0) && jurors_named(&stage) == 0);
+    stage_end(&stage);
+}
+
+static void an_early_jury_calls_only_a_member_silent_that_does_not_vote(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    (void)state;
+    jurors_agree(&stage, jurors_timing(0, true));
+    for (uint32_t m = 0; m < 6; m++) (void)jurors_cast(&stage, m, 0, 3, 1);
+    assert_true(jurors_have(&stage, 3, 0, 0) && jurors_named(&stage) == 0);
+    stage_check_snapshot(&stage, 1);
+    assert_int_equal(jurors_cast(&stage, 6, 0, 3, 0), 0);
+    assert_int_equal(jurors_cast(&stage, 6, 0, 3, 0), 3);
+    assert_true(jurors_record(&stage, 6)->answered == 3 && jurors_record(&stage, 6)->contradicted == 2);
+    for (uint32_t m = 0; m < 6; m++) (void)jurors_cast(&stage, m, 3, 4, 1);
+    stage_check_snapshot(&stage, JURORS_WINDOW_US);
+    assert_int_equal(jurors_named(&stage), 1 << 6);
+    struct item note = jurors_ballot(&stage, 3, 1, 9);
+    assert_int_equal(stage_say(&stage, 6, note, NULL), STATUS_QUESTION_CLOSED);
+    note.tell.observation = slice_of_text(ROUND_LATE);
+    assert_int_equal(stage_say(&stage, 6, note, NULL), STATUS_OK);
+    assert_true(jurors_named(&stage) == 0 && machine_subjects_count(machine_of(&stage)) == 0);
+    stage_end(&stage);
+}
+
+static void a_damaged_snapshot_of_cases_at_every_stage_is_refused_or_harmless(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    struct prng prng = seeded_prng();
+    (void)state;
+    jurors_agree(&stage, jurors_timing(2 * JURORS_WINDOW_US, true));
+    for (uint32_t m = 0; m < 3; m++) (void)jurors_cast(&stage, m, 9, 10, 1);
+    stage_wait(&stage, JURORS_WINDOW_US);
+    for (uint32_t m = 0; m < JURORS; m++) (void)jurors_cast(&stage, m, 0, m < 6 ? 2 : 1, 1);
+    stage.now_us += JURORS_WINDOW_US;
+    assert_true(stage_damage_snapshot(&stage, &prng, 800) > 0);
+    stage_end(&stage);
+}
+
+static void a_window_that_has_begun_ends_with_a_row_whatever_changes(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    struct item brief = jurors_proposal(JURORS_ONE_IN);
+    struct docket_entry entry;
+    (void)state;
+    for (uint32_t m = 0; m < 6; m++) (void)jurors_cast(&stage, m, 0, 1, 1);
+    brief.topic.terms.lifetime_us = 1;
+    jurors_agree(&stage, brief);
+    jurors_change(&stage, (struct reconfigure){.change = CHANGE_THRESHOLD, .threshold = {1, 1}});
+    stage_check_snapshot(&stage, JURORS_WINDOW_US);
+    assert_true(jurors_have(&stage, 1, 0, 0));
+    assert_int_equal(jurors_verdict(&stage, 1, &entry).status, QUESTION_UNDECIDED);
+    stage_end(&stage);
+}
+
+static void the_move_to_these_rules_counts_the_open_cases_and_keeps_the_sealed_ones(void **state) {
+    struct stage stage = jurors_stage_under(RULES_CALIBRATED, STATE_BYTES_MIN);
+    (void)state;
+    jurors_cast_fewer_and_fewer(&stage);
+    assert_int_equal(stage_say(&stage, 0, jurors_timing(1, false), NULL), STATUS_OLDER_RULES);
+    jurors_change(&stage, (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_DOCKETS});
+    assert_true(jurors_have(&stage, 1, 4, 0));
+    stage_check_snapshot(&stage, JURORS_WINDOW_US);
+    assert_true(jurors_have(&stage, 2, 3, 0));
+    jurors_agree(&stage, jurors_timing(1, false));
+    stage_check_snapshot(&stage, 1);
+    assert_true(jurors_have(&stage, 5, 0, 0) && jurors_topic(&stage).subjects == JURORS);
+    assert_int_equal(jurors_cast(&stage, 6, 0, 5, 0), 5);
+    stage_end(&stage);
+}
+
+static void no_case_is_judged_twice_within_its_lifetime_and_then_its_id_goes(void **state) {
+    enum { PAGES = TOMBSTONES_MAX / SEALED_PAGE_IDS + 1, STEP = SEALED_PAGE_IDS / 2 };
+    struct stage stage = jurors_stage(STATE_BYTES_DEFAULT);
+    (void)state;
+    for (uint32_t first = 0; first <= PAGES * SEALED_PAGE_IDS; first += STEP)
+        for (uint32_t m = 0; m < JURORS; m++) assert_int_equal(jurors_cast(&stage, m, first, first + STEP, 1), 0);
+    assert_int_equal(machine_room(machine_of(&stage), 0).used, 0);
+    jurors_agree(&stage, jurors_proposal(31));
+    stage_check_snapshot(&stage, 29 * JURORS_DAY_US);
+    assert_int_equal(jurors_cast(&stage, 0, 0, 10, 0), 10);
+    stage_check_snapshot(&stage, JURORS_DAY_US);
+    stage_check_snapshot(&stage, 1);
+    assert_int_equal(jurors_topic(&stage).subjects, 0);
+    for (uint32_t page = 0; page <= PAGES; page++)
+        assert_int_equal(jurors_cast(&stage, 0, page * SEALED_PAGE_IDS, page * SEALED_PAGE_IDS + 1, 0), page > 0);
+    stage_end(&stage);
+}
+
+static struct question_id jurors_id(uint64_t number) {
+    const uint64_t words[] = {number * UINT64_C(0x9e3779b97f4a7c15), ~number * UINT64_C(0xd1b54a32d192ed03)};
+    struct question_id id;
+    memcpy(id.bytes, words, sizeof id.bytes);
+    return id;
+}
+
+/* Every tenth id is of a second jury, with a longer lifetime. */
+static void when_ids_fill_their_memory_those_that_end_soonest_go_until_the_budget_grows(void **state) {
+    static const struct hash key = {{1}};
+    const size_t bytes = sealed_ids_bytes(STATE_BYTES_MIN) + sealed_ids_bytes(2 * STATE_BYTES_MIN);
+    void *memory = region_take(bytes);
+    struct sealed_ids set = {0};
+    struct arena arena;
+    (void)state;
+    arena_init(&arena, memory, bytes);
+    sealed_ids_move(&set, &arena, STATE_BYTES_MIN, &key);
+    const uint64_t most = (uint64_t)set.pages_max * SEALED_PAGE_IDS, full = most + most / 8,
+                   all = full + SEALED_PAGE_IDS;
+    uint64_t gone = 0;
+    for (uint64_t n = 0; n < all; n++) {
+        const struct question_id id = jurors_id(n);
+        if (n == full) gone = n - set.count;
+        if (n == full) sealed_ids_move(&set, &arena, 2 * STATE_BYTES_MIN, &key);
+        sealed_ids_add(&set, n % 10 == 9, &id, n % 10 == 9 ? all + n : n);
+    }
+    assert_true(gone >= full - most && set.count == all - gone);
+    for (uint64_t n = 0; n < all; n++) {
+        const struct question_id id = jurors_id(n);
+        assert_int_equal(sealed_ids_have(&set, &id), n % 10 == 9 || n - n / 10 >= gone);
+    }
+    region_give(memory, bytes);
+}
+
 int main(int count, char **arguments) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_verdict_takes_a_majority_at_the_needed_odds_through_any_snapshot),
@@ -281,6 +481,21 @@ int main(int count, char **arguments) {
         cmocka_unit_test(a_flood_of_invented_cases_keeps_no_honest_case_from_its_verdict),
         cmocka_unit_test(a_year_of_cases_leaves_the_state_level_and_its_first_day_provable),
     };
+    const struct CMUnitTest newer[] = {
+        cmocka_unit_test(each_begun_case_is_sealed_pending_or_lapsed_and_those_of_a_minority_are_not),
+        cmocka_unit_test(a_deadline_gives_each_begun_case_a_row_but_no_verdict_without_a_quorum),
+        cmocka_unit_test(liars_who_join_one_members_old_case_get_nobody_named),
+        cmocka_unit_test(an_early_jury_calls_only_a_member_silent_that_does_not_vote),
+        cmocka_unit_test(a_damaged_snapshot_of_cases_at_every_stage_is_refused_or_harmless),
+        cmocka_unit_test(a_window_that_has_begun_ends_with_a_row_whatever_changes),
+        cmocka_unit_test(the_move_to_these_rules_counts_the_open_cases_and_keeps_the_sealed_ones),
+        cmocka_unit_test(no_case_is_judged_twice_within_its_lifetime_and_then_its_id_goes),
+        cmocka_unit_test(when_ids_fill_their_memory_those_that_end_soonest_go_until_the_budget_grows),
+    };
     jurors_are_at_scale = count > 1 && strcmp(arguments[1], "year") == 0;
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    jurors_rules = RULES_CALIBRATED;
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    jurors_rules = RULES_NEWEST;
+    failed += cmocka_run_group_tests(tests, NULL, NULL);
+    return failed + cmocka_run_group_tests(newer, NULL, NULL);
 }
