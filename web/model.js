@@ -117,7 +117,7 @@ export const readQuestions = object({
 const topicFields = {
   topic: topicName, hypotheses: listOf(text, HYPOTHESES_MAX), mode: text, lifetime: number, terms, warning: maybe(text),
   marking: oneOf('green', 'amber', 'amber+strict', 'red'), kind: oneOf('list', 'jury', 'series'),
-  secret: isTrue, unit: maybe(text), period: maybe(count), relative_tolerance: maybe(share),
+  secret: isTrue, early: isTrue, unit: maybe(text), period: maybe(count), relative_tolerance: maybe(share),
   witnesses: maybe((value, field) => (value === 'auto' ? 'auto' : count(value, field))), covers: maybe(isTrue), objections: maybe(count),
   witnesses_wanted: maybe(count), withstands: maybe(count),
 };

@@ -83,6 +83,7 @@ void terms_view_print(const json_t *owner) {
         terms_view_print_amount("min-contributors", contributors);
     if (!is_pool) terms_view_print_time("window", terms_view_value(terms, "window"));
     terms_view_print_time("deadline", terms_view_value(terms, "deadline"));
+    if (json_is_true(json_object_get(owner, "early"))) (void)printf(", early");
     if (json_is_true(json_object_get(json_object_get(owner, "promise"), "ownerless"))) (void)printf(", no owner");
     (void)printf(".\n");
 }

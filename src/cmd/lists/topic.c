@@ -168,6 +168,9 @@ enum {
     OPTION_TERMS,
     OPTION_ONE_IN,
     OPTION_BY_CLASS,
+    OPTION_EARLY,
+    OPTION_NO_EARLY,
+    OPTION_DEADLINE,
     OPTION_SECRET,
     OPTION_TOLERANCE,
     OPTION_HYPOTHESES,
@@ -187,6 +190,10 @@ static const struct option_spec topic_options[] = {
     {"one-in", "K",
      "of a calibrated jury: at most 1 case in K gets a wrong verdict, if cases are like the known ones", 0},
     {"by-class", NULL, "of a new calibrated jury: that holds within each true class", 0},
+    {"early", NULL, "of a calibrated jury: after its quorum, a case waits only for ballots that could change it", 0},
+    {"no-early", NULL, "of a calibrated jury: it waits for all, as in a new jury", 0},
+    {"deadline", "TIME|none", "of a calibrated jury: a begun case gets its row by then, even without a quorum (none)",
+     0},
     {"secret", NULL, "of a new jury: ballots stay secret until voting has closed", 0},
     {"tolerance", "NUMBER|PERCENT", "of a series: how far honest readings may be apart, like 0.5 or 2%", 0},
     {"hypotheses", "A,B,...", "of a new list or jury (malicious,benign; pass,fail)", 0},
@@ -253,6 +260,18 @@ static void topic_add_list_terms(const struct invocation *invocation, json_t *pr
         MUST(json_object_set_new(proposal, "covers", json_boolean(option_given(invocation, OPTION_COVERS))));
 }
 
+static bool topic_sets_deadline(const struct invocation *invocation) {
+    return strcmp(option_text(invocation, OPTION_DEADLINE, "none"), "none") != 0;
+}
+
+static void topic_add_timing(const struct invocation *invocation, json_t *proposal) {
+    if (option_given(invocation, OPTION_EARLY) || option_given(invocation, OPTION_NO_EARLY))
+        MUST(json_object_set_new(proposal, "early", json_boolean(option_given(invocation, OPTION_EARLY))));
+    if (option_given(invocation, OPTION_DEADLINE))
+        evidence_set_duration(proposal, "deadline",
+                              topic_sets_deadline(invocation) ? option_text(invocation, OPTION_DEADLINE, NULL) : "0");
+}
+
 static int topic_run_propose(const struct invocation *invocation) {
     static const char *const plain[] = {"kind",        "unit",       "decimals",         "cap",    "rho", "decide_at",
                                         "min_support", "min_margin", "min_contributors", "marking"};
@@ -265,9 +284,15 @@ static int topic_run_propose(const struct invocation *invocation) {
                                   invocation->values[option]);
     if (option_given(invocation, OPTION_EXACT) && option_given(invocation, OPTION_COVERS))
         return command_misuse(invocation, "give either --exact or --covers");
+    if (option_given(invocation, OPTION_EARLY) && option_given(invocation, OPTION_NO_EARLY))
+        return command_misuse(invocation, "give either --early or --no-early");
+    if (topic_sets_deadline(invocation) &&
+        options_duration(option_text(invocation, OPTION_DEADLINE, NULL), &duration_us) != STATUS_OK)
+        return command_misuse(invocation, "--deadline takes a time, like 30s or 6h, or none");
     int code = topic_load_terms(invocation, &proposal);
     if (code != COMMAND_DONE) return code;
     topic_add_list_terms(invocation, proposal);
+    topic_add_timing(invocation, proposal);
     if (topic_overrules_file(invocation) && json_object_del(proposal, "track_record") == 0)
         (void)fprintf(stderr,
                       "credimus topic propose: the file's track record is left out, since these are other terms\n");

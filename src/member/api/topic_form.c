@@ -158,6 +158,14 @@ static enum status topic_take_by_class(struct json *json, void *form) {
     return json_take_bool(json, &topic_form_terms(form)->is_by_class);
 }
 
+static enum status topic_take_deadline(struct json *json, void *form) {
+    return form_take_seconds(json, 0, &topic_form_topic(form)->jury.deadline_us);
+}
+
+static enum status topic_take_early(struct json *json, void *form) {
+    return json_take_bool(json, &topic_form_topic(form)->jury.is_early);
+}
+
 static enum status topic_take_strengths(struct json *json, void *form) {
     uint32_t *count = &topic_form_topic(form)->jury.strengths_count;
     if (json_peek(json) != '{') return STATUS_BAD_TYPE;
@@ -325,6 +333,9 @@ enum {
     X("one_in", topic_take_one_in, TOPIC_OF_JURY, TOPIC_AT(terms.one_in),                                            \
       "expected a whole number from 2 to 1000000")                                                                   \
     X("by_class", topic_take_by_class, TOPIC_OF_JURY, TOPIC_AT(terms.is_by_class), "expected true or false")         \
+    X("deadline", topic_take_deadline, TOPIC_OF_JURY, TOPIC_AT(jury.deadline_us),                                    \
+      "expected seconds with at most 6 decimals, or 0 for none")                                                     \
+    X("early", topic_take_early, TOPIC_OF_JURY, TOPIC_AT(jury.is_early), "expected true or false")                   \
     X("unit", topic_take_unit, TOPIC_OF_SERIES, TOPIC_AT(series.measure.unit), "expected text of up to 32 bytes")    \
     X("decimals", topic_take_decimals, TOPIC_OF_SERIES, TOPIC_AT(series.measure.decimals),                           \
       "expected a whole number from 0 to 15")                                                                        \
@@ -466,10 +477,17 @@ static enum status topic_overlay(const struct topic_form *form, uint32_t present
 static enum status topic_set_odds(uint32_t present, uint32_t rules, struct topic_terms *topic,
                                   struct refusal *ret_refusal) {
     struct terms *terms = &topic->terms;
+    const char *timing = topic->jury.is_early ? "early" : "deadline";
     if (!topic_is_calibrated(topic))
-        return terms->is_by_class ? refusal_say(ret_refusal, STATUS_MISSING,
-                                                "by_class: only a calibrated jury has this term; give one_in too")
-                                  : STATUS_OK;
+        return terms->is_by_class || jury_has_timing(&topic->jury)
+                   ? refusal_say(ret_refusal, STATUS_MISSING,
+                                 "%s: only a calibrated jury has this term; give one_in too",
+                                 terms->is_by_class ? "by_class" : timing)
+                   : STATUS_OK;
+    if (rules < RULES_DOCKETS && jury_has_timing(&topic->jury))
+        return refusal_say(ret_refusal, STATUS_OLDER_RULES,
+                           "%s: this term needs rules %d, to which the members can vote to move", timing,
+                           RULES_DOCKETS);
     if (rules < RULES_CALIBRATED)
         return refusal_say(ret_refusal, STATUS_OLDER_RULES,
                            "one_in: a calibrated jury needs rules %d, to which the members can vote to move",
@@ -485,7 +503,7 @@ static enum status topic_set_odds(uint32_t present, uint32_t rules, struct topic
             "secret: a calibrated jury has no secret ballots; its bound holds even if liars see all others first");
     *terms =
         (struct terms){.window_us = terms->window_us, .one_in = terms->one_in, .is_by_class = terms->is_by_class};
-    topic->jury = (struct jury_terms){.is_secret = false};
+    topic->jury = (struct jury_terms){.deadline_us = topic->jury.deadline_us, .is_early = topic->jury.is_early};
     return STATUS_OK;
 }
 

@@ -125,10 +125,13 @@ static void topic_render_terms(struct text *text, const struct machine *machine,
     if (topic_is_list(terms) && machine_roster(machine)->rules >= RULES_WITNESSES)
         topic_render_list(text, &terms->list);
     if (topic_is_jury(terms)) topic_render_jury(text, &terms->jury);
+    if (topic_is_calibrated(terms)) text_format(text, ", \"early\": %s", terms->jury.is_early ? "true" : "false");
     if (jury_has_answers(terms)) topic_render_answers(text, terms);
     if (topic_is_series(terms)) topic_render_series(text, terms);
     text_put_text(text, ", \"terms\": ");
-    terms_render(text, &terms->terms, terms->hypotheses_count, &terms->series.measure);
+    struct terms shown = terms->terms;
+    if (topic_is_calibrated(terms)) shown.deadline_us = terms->jury.deadline_us;
+    terms_render(text, &shown, terms->hypotheses_count, &terms->series.measure);
     if (!topic_warning(machine, terms, &warning)) return;
     text_put_text(text, ", \"warning\": ");
     text_put_string(text, slice_of_text(warning.detail));

@@ -17,8 +17,10 @@
 #include "http/joining.h"
 #include "http/read_ahead.h"
 #include "http/state.h"
+#include "machine/jury_reads.h"
 #include "publish/terms.h"
 #include "subject/subject.h"
+#include "wire/round.h"
 
 static const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";
 
@@ -348,14 +350,35 @@ static enum status settle_named_subject(const struct request *request, uint64_t 
 
 /* Rounds. */
 
-/* The state forgets a sealed round, so only the members keep it from being judged again. */
+/* The state forgets a sealed round, so only the members keep it from being judged again. While it has the row, it knows best: a
+ * case that was sealed early still takes ballots. */
 static enum status submit_unless_sealed(struct request *request, struct replica_time now, const struct draft *draft) {
+    const struct machine *machine = http_machine(request->http);
+    const struct question_id *id = &draft->item.tell.question;
     struct index_question question;
-    enum status status = index_find(request->http->index, &draft->item.tell.question, &question);
-    if (status == STATUS_OK && record_belief_is_round(&question.belief) && question.belief.is_closed)
+    uint64_t row;
+    enum status status = index_find(request->http->index, id, &question);
+    if (status == STATUS_OK && record_belief_is_round(&question.belief) && question.belief.is_closed &&
+        (machine_find_question(machine, id, &row) != STATUS_OK ||
+         machine_question(machine, row).verdict_leaf != question.verdict_leaf))
         return STATUS_QUESTION_CLOSED;
     return status == STATUS_BUSY || status == STATUS_UNAVAILABLE ? STATUS_UNAVAILABLE
                                                                  : submit_item(request, now, draft);
+}
+
+/* An early jury may never need a slow member, which must not look silent for that. The caller hears only that it was late. */
+static void writes_note_lateness(struct request *request, struct replica_time now, const struct item *ballot) {
+    uint8_t bytes[ITEM_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct item note = *ballot;
+    struct dedup_place place;
+    if (request->is_dry || !machine_is_sealed_case(http_machine(request->http), &note.tell.question)) return;
+    note.tell.observation = slice_of_text(ROUND_LATE);
+    note.tell.has_content = false;
+    item_put(&writer, &note);
+    const struct hashed_item hashed = hashed_item_of(&note, writer_slice(&writer));
+    if (submitting_add(request->http, now, &hashed, slice_of(NULL, 0), &place) == STATUS_OK)
+        submitting_end(request->http, 1);
 }
 
 /* A sensor goes on measuring, and a file has old rows: a further reading in a round is a duplicate, and a late one is
@@ -388,6 +411,7 @@ static enum status submit_in_round(struct request *request, struct replica_time 
     if (is_second)
         return refusal_say(ret_refusal, STATUS_DUPLICATE_OBSERVATION,
                            "this member has voted on this subject already, and a vote can't be changed");
+    if (terms->jury.is_early && s->late == 0) writes_note_lateness(request, now, &draft->item);
     if (topic_is_jury(terms) && !request->may_be_partial)
         return refusal_say(ret_refusal, STATUS_QUESTION_CLOSED, "too late: voting on this subject has ended");
     s->late++;
