@@ -78,7 +78,7 @@ bool follow_has_ended(struct index *index) {
 
 static void follow_supersede(struct index *index, const struct question_id *id, int64_t number, bool is_listed) {
     if (follow_has_ended(index)) ended_supersede(&index->catalog, id, number, is_listed);
-    if (is_listed) sealed_drop(&index->sealed, id, number);
+    if (is_listed) sealed_forget(&index->sealed, id, number);
 }
 
 static void follow_add_row(struct index *index, const struct catalog_row *row, const struct record_belief *belief) {
@@ -389,7 +389,7 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
     if (index_look(index, &ended.belief.question, &known) &&
         (!ended_is_once(&known.belief) || (!record_belief_is_open(&known.belief) && known.verdict_leaf <= leaf)))
         return true;
-    sealed_drop(&index->sealed, &ended.belief.question, INT64_MAX);
+    sealed_forget(&index->sealed, &ended.belief.question, INT64_MAX);
     if (follow_is_sealed_case(index, &ended.belief)) {
         follow_supersede(index, &ended.belief.question, INT64_MAX, true);
         follow_write_case(index, &ended.belief, (struct sealed_case){ended.number, leaf}, true);

@@ -44,7 +44,7 @@ void pruning_forget(struct index *index, uint64_t base, uint64_t time_us) {
 /* A verdict that is dropped lapses for subscribers. */
 static bool pruning_drop_ended(struct index *index) {
     for (unsigned i = 0; i < PRUNING_PORTION; i++) {
-        if (sealed_drop_below(&index->sealed, index->store.position.kept_from))
+        if (sealed_forget_below(&index->sealed, index->store.position.kept_from))
             i += SHELF_ROWS;
         else if (!ended_drop_below(&index->catalog, index->store.position.kept_from))
             return false;

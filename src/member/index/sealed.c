@@ -140,21 +140,21 @@ void sealed_put(struct sealed *sealed, const struct catalog_row *row, uint64_t l
 
 /* Dropping. */
 
-void sealed_drop(struct sealed *sealed, const struct question_id *id, int64_t below) {
+void sealed_forget(struct sealed *sealed, const struct question_id *id, int64_t below) {
     struct sealed_case kept;
     struct catalog_row row;
     if (sealed_find(sealed, id, &kept) && kept.number < below && catalog_get(sealed->catalog, kept.number, &row))
         catalog_replace(sealed->catalog, &row, NULL);
 }
 
-bool sealed_drop_below(struct sealed *sealed, uint64_t height) {
+bool sealed_forget_below(struct sealed *sealed, uint64_t height) {
     struct index_store *store = sealed->catalog->store;
     const struct sealed_mark mark = sealed_oldest_mark(store);
     struct catalog_row row;
     if (mark.leaf == 0 || (uint64_t)mark.height >= height) return false;
     for (int64_t i = 0; i < SHELF_ROWS; i++)
         if (catalog_get(sealed->catalog, mark.shelf * SHELF_ROWS + i, &row) && row.verdict_height == mark.height)
-            sealed_drop(sealed, &row.id, row.number + 1);
+            sealed_forget(sealed, &row.id, row.number + 1);
     (void)store_step(store, STORE_BIND(store, STORE_MARK_DELETE, mark.leaf));
     sealed->mark = (struct sealed_mark){0};
     return true;

@@ -42,9 +42,9 @@ bool sealed_find(struct sealed *sealed, const struct question_id *id, struct sea
 /* The catalog has the row. Nothing happens if a case with its id is kept already. */
 void sealed_put(struct sealed *sealed, const struct catalog_row *row, uint64_t leaf);
 /* Drops the case with this id and its row, if its number is below this one. */
-void sealed_drop(struct sealed *sealed, const struct question_id *id, int64_t below);
+void sealed_forget(struct sealed *sealed, const struct question_id *id, int64_t below);
 /* Drops up to a shelf of the cases that were sealed below this height. False if there are none. */
-bool sealed_drop_below(struct sealed *sealed, uint64_t height);
+bool sealed_forget_below(struct sealed *sealed, uint64_t height);
 /* Writes the root; call it before a commit. */
 void sealed_settle(struct sealed *sealed);
 

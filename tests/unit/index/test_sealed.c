@@ -48,7 +48,8 @@ static int sealed_test_end(void **state) {
 static int64_t sealed_test_number(int64_t i) { return (i ^ 0x45) - CASES / 2; }
 
 static void sealed_test_put(int64_t i) {
-    const struct catalog_row row = {.number = sealed_test_number(i), .verdict_height = 1 + i / CASES_A_BLOCK, .id = ids[i]};
+    const struct catalog_row row = {
+        .number = sealed_test_number(i), .verdict_height = 1 + i / CASES_A_BLOCK, .id = ids[i]};
     catalog_replace(tree.catalog, NULL, &row);
     sealed_put(&tree, &row, (uint64_t)i + 1);
 }
@@ -66,7 +67,9 @@ static int64_t sealed_test_count_stored(void) {
     sealed_settle(&tree);
     memset(&tree.root, 0, sizeof tree.root);
     tree.loaded = 0;
-    assert_int_equal(sqlite3_prepare_v2(sealed_test_store.file.db, "SELECT sum(length(entries)) FROM sealed", -1, &sum, NULL), SQLITE_OK);
+    assert_int_equal(
+        sqlite3_prepare_v2(sealed_test_store.file.db, "SELECT sum(length(entries)) FROM sealed", -1, &sum, NULL),
+        SQLITE_OK);
     assert_int_equal(sqlite3_step(sum), SQLITE_ROW);
     int64_t bytes = sqlite3_column_int64(sum, 0);
     (void)sqlite3_finalize(sum);
@@ -82,7 +85,7 @@ static void each_sealed_case_is_kept_once_in_spite_of_replays(void **state) {
         if (i % 9 == 0) sealed_test_put(i / 2);
     }
     assert_int_equal(sealed_test_count_stored(), CASES);
-    for (int64_t i = 0; i < CASES; i += 3) sealed_drop(&tree, &ids[i], sealed_test_number(i) + i % 2);
+    for (int64_t i = 0; i < CASES; i += 3) sealed_forget(&tree, &ids[i], sealed_test_number(i) + i % 2);
     for (int64_t i = 0; i < CASES; i++) assert_int_equal(sealed_test_has(i), i % 6 != 3);
 }
 
@@ -91,16 +94,17 @@ static void retention_drops_exactly_the_older_cases_and_frees_their_entries(void
     for (int64_t i = 0; i < CASES; i++) {
         sealed_test_put(i);
         int64_t first_kept = 2 + i / CASES_A_BLOCK - KEPT_BLOCKS;
-        while (first_kept > 0 && sealed_drop_below(&tree, (uint64_t)first_kept)) continue;
+        while (first_kept > 0 && sealed_forget_below(&tree, (uint64_t)first_kept)) continue;
     }
     assert_in_range(sealed_test_count_stored(), KEPT_BLOCKS * CASES_A_BLOCK, CASES / 3);
-    for (int64_t i = 0; i < CASES; i++) assert_int_equal(sealed_test_has(i), i >= CASES - KEPT_BLOCKS * CASES_A_BLOCK);
+    for (int64_t i = 0; i < CASES; i++)
+        assert_int_equal(sealed_test_has(i), i >= CASES - KEPT_BLOCKS * CASES_A_BLOCK);
 }
 
 static void a_rebuild_may_bring_the_newest_case_first(void **state) {
     (void)state;
     for (int64_t i = CASES / 4; i-- > 0;) sealed_test_put(i);
-    while (sealed_drop_below(&tree, 3)) continue;
+    while (sealed_forget_below(&tree, 3)) continue;
     for (int64_t i = 0; i < CASES / 4; i++) assert_int_equal(sealed_test_has(i), i / CASES_A_BLOCK >= 2);
 }
 
