@@ -36,6 +36,16 @@ void caseload_count(struct machine *machine, const struct row *row, bool is_adde
     for (uint32_t i = 0; i < row->reports; i++) topic->stalled_with[row_ballot(row, i).member] += (uint32_t)step;
 }
 
+void caseload_expire(struct machine *machine) {
+    uint64_t steady = 0;
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
+        const struct topic_slot *topic = &machine->topics.slots[slot];
+        if (topic_table_has(&machine->topics, slot) && topic->shown.record.height < machine->setting.height)
+            steady |= UINT64_C(1) << slot;
+    }
+    sealed_ids_expire(&machine->subjects.sealed, steady, machine->setting.now_us);
+}
+
 /* Items. */
 
 bool caseload_is_late_note(const struct machine *machine, const struct item *item) {
@@ -166,7 +176,7 @@ static void caseload_settle_sealed(struct case_file *file, bool is_new, bool mus
     }
     if (!must_leave) juries_count_misses(machine, file->row, caseload_owed_us(file));
     sealed_ids_add(&machine->subjects.sealed, file->row->topic, &file->belief.question,
-                   subjects_after(file->belief.verdict_time_us, file->belief.about.lifetime_us));
+                   subjects_after(file->belief.verdict_time_us, file->belief.about.lifetime_us), !must_leave);
     caseload_forget(file);
 }
 

@@ -15,6 +15,8 @@
 void caseload_convert(struct machine *machine);
 /* Adds a row to its jury's pending and stalled cases, as far as it is one, or takes it out before it changes. */
 void caseload_count(struct machine *machine, const struct row *row, bool is_added);
+/* Once in a block, before its rows are settled: lets the ids of old cases go. */
+void caseload_expire(struct machine *machine);
 
 /* Whether the item says that its member came too late for a case of an early jury (ROUND_LATE). */
 bool caseload_is_late_note(const struct machine *machine, const struct item *item);

@@ -116,7 +116,8 @@ static void sealed_begin_page(struct sealed_ids *set, uint32_t topic) {
     set->filling[topic] = set->pages_count;
 }
 
-void sealed_ids_add(struct sealed_ids *set, uint32_t topic, const struct question_id *id, uint64_t until_us) {
+void sealed_ids_add(struct sealed_ids *set, uint32_t topic, const struct question_id *id, uint64_t until_us,
+                    bool is_current) {
     if (set->count >= 2 * set->chains_count) sealed_link_all(set);
     if (set->filling[topic] == 0) sealed_begin_page(set, topic);
     uint32_t place = set->filling[topic] - 1;
@@ -125,8 +126,8 @@ void sealed_ids_add(struct sealed_ids *set, uint32_t topic, const struct questio
     set->ids[index] = *id;
     sealed_link(set, index);
     page->until_us = num_max_u64(page->until_us, until_us);
-    page->current++;
-    set->current[topic]++;
+    page->current += is_current;
+    set->current[topic] += is_current;
     set->count++;
     if (!sealed_is_full(page)) return;
     merkle_leaf(sealed_bytes_of(set, place), &page->leaf);

@@ -17,7 +17,8 @@ struct sealed_page {
     uint64_t until_us;
     uint32_t topic; /* the slot */
     uint32_t count;
-    uint32_t current; /* those that count among the topic's subjects: until it ends, or the page's time is over */
+    uint32_t
+        current; /* those that count among the topic's subjects: until its terms change, or the page's time is over */
     struct hash leaf; /* once it is full */
 };
 
@@ -40,8 +41,9 @@ size_t sealed_ids_bytes(uint64_t budget);
 void sealed_ids_move(struct sealed_ids *set, struct arena *arena, uint64_t budget, const struct hash *key);
 
 bool sealed_ids_have(const struct sealed_ids *set, const struct question_id *id);
-void sealed_ids_add(struct sealed_ids *set, uint32_t topic, const struct question_id *id, uint64_t until_us);
-/* The end of a block. It drops at most one page. `topics` has a bit for each slot in use. */
+void sealed_ids_add(struct sealed_ids *set, uint32_t topic, const struct question_id *id, uint64_t until_us,
+                    bool is_current);
+/* Once in a block, before ids are added. It drops at most one page. `topics` has a bit for each slot whose terms stay. */
 void sealed_ids_expire(struct sealed_ids *set, uint64_t topics, uint64_t now_us);
 
 /* All but the full pages, which a snapshot has between those of questions and those of rows. */

@@ -327,7 +327,7 @@ static void subjects_settle_sealed(struct machine *machine, const struct record_
     row->flags = 0;
     if (stays) return;
     if (juries_have_caseload(machine, row->topic))
-        sealed_ids_add(&machine->subjects.sealed, row->topic, &belief.question, extra.kept_until_us);
+        sealed_ids_add(&machine->subjects.sealed, row->topic, &belief.question, extra.kept_until_us, false);
     else if (machine->setting.rules >= RULES_ONE_VERDICT)
         tombstones_add(rounds_tombstones(machine, &topic->terms), &belief.question);
     subjects_requeue(machine, &machine->subjects.empty, row, extra.kept_until_us, 0);
@@ -429,6 +429,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     struct subjects_due step = {machine, subjects_step(machine)};
     uint64_t now_us = machine->setting.now_us;
     covers_plant(machine);
+    caseload_expire(machine);
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
     subjects_place_terms(machine);
@@ -447,7 +448,6 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     machine->work += SUBJECT_WORK * subjects->touched_count;
     subjects->touched_count = subjects->urls_touched = subjects->items = 0;
     subjects_seal(machine);
-    sealed_ids_expire(&subjects->sealed, machine->topics.used, now_us);
 }
 
 /* Even an idle group needs the first block of an epoch that brings topics or a budget, or that may change a list. */

@@ -413,7 +413,7 @@ static void the_move_to_these_rules_counts_the_open_cases_and_keeps_the_sealed_o
     assert_true(jurors_have(&stage, 2, 3, 0));
     jurors_agree(&stage, jurors_timing(1, false));
     stage_check_snapshot(&stage, 1);
-    assert_true(jurors_have(&stage, 5, 0, 0) && jurors_topic(&stage).subjects == JURORS);
+    assert_true(jurors_have(&stage, 5, 0, 0) && jurors_topic(&stage).subjects == JURORS - 2);
     assert_int_equal(jurors_cast(&stage, 6, 0, 5, 0), 5);
     stage_end(&stage);
 }
@@ -425,6 +425,7 @@ static void no_case_is_judged_twice_within_its_lifetime_and_then_its_id_goes(voi
     for (uint32_t first = 0; first <= PAGES * SEALED_PAGE_IDS; first += STEP)
         for (uint32_t m = 0; m < JURORS; m++) assert_int_equal(jurors_cast(&stage, m, first, first + STEP, 1), 0);
     assert_int_equal(machine_room(machine_of(&stage), 0).used, 0);
+    assert_int_equal(jurors_topic(&stage).subjects, jurors_docket(&stage)->sealed.number);
     jurors_agree(&stage, jurors_proposal(31));
     stage_check_snapshot(&stage, 29 * JURORS_DAY_US);
     assert_int_equal(jurors_cast(&stage, 0, 0, 10, 0), 10);
@@ -460,7 +461,7 @@ static void when_ids_fill_their_memory_those_that_end_soonest_go_until_the_budge
         const struct question_id id = jurors_id(n);
         if (n == full) gone = n - set.count;
         if (n == full) sealed_ids_move(&set, &arena, 2 * STATE_BYTES_MIN, &key);
-        sealed_ids_add(&set, n % 10 == 9, &id, n % 10 == 9 ? all + n : n);
+        sealed_ids_add(&set, n % 10 == 9, &id, n % 10 == 9 ? all + n : n, true);
     }
     assert_true(gone >= full - most && set.count == all - gone);
     for (uint64_t n = 0; n < all; n++) {
