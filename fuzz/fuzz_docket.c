@@ -20,6 +20,20 @@ static void fuzz_docket_position(struct slice text) {
     require(digits <= text.bytes && docket_position_is(&position, slice_of(text.data, digits)));
 }
 
+static void fuzz_docket_call(struct slice lines) {
+    struct roll_cursor cursor = {.rest = lines};
+    struct roll_call call;
+    struct docket_entry entry = {.ballots_count = 0};
+    if (roll_next(&cursor, &call) != STATUS_OK) return;
+    for (uint32_t i = 0; i < call.count; i++)
+        if (call.jurors[i].ballot.vote != ROLL_NO_BALLOT)
+            entry.ballots[entry.ballots_count++] = call.jurors[i].ballot;
+    struct writer writer = writer_for(cursor.ballots.bytes);
+    roll_put_ballots(&writer, &entry);
+    require_same(&writer, cursor.ballots);
+    require(cursor.ballots.bytes <= ROLL_BALLOTS_BYTES_MAX && cursor.jurors.bytes <= ROLL_JURORS_BYTES_MAX);
+}
+
 static bool fuzz_docket_verdict(struct slice leaf, struct record_belief *ret_verdict) {
     uint8_t again[DOCKET_ENTRY_BYTES_MAX];
     struct writer writer = writer_of(again, sizeof again);
@@ -44,19 +58,28 @@ static void fuzz_docket_table(struct slice file) {
     if (certificate_read(file, scratch, sizeof scratch, &certificate) != STATUS_OK ||
         !fuzz_docket_verdict(certificate.belief, &last) || verify_table(&certificate, &last, &table) != STATUS_OK)
         return;
+    struct record_state state;
+    struct slice jurors;
+    struct roll_call call;
+    if (record_state_read(certificate.state, &state) == STATUS_OK &&
+        verify_table_count(&certificate, &last, &state.topics, &table) != STATUS_OK)
+        require(!table.is_counted);
+    if (verify_jurors(&certificate, &last, &jurors) == STATUS_OK) require(jurors.bytes <= ROLL_JURORS_BYTES_MAX);
     uint64_t number = table.after.number;
     for (struct slice rest = table.rows, text; rest.bytes > 0; number++) {
         struct docket_row row;
         require(certificate_next_case(&rest, &text, &row) == STATUS_OK && row.one_in >= table.one_in);
+        require(roll_next(&table.calls, &call) == STATUS_OK);
         require(rest.bytes > 0 || (slice_equal(row.subject, last.about.subject) && row.odds == last.odds));
     }
-    require(number == table.until.number);
+    require(number == table.until.number && table.calls.rest.bytes == 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     const struct slice input = slice_of(data, bytes);
     struct record_belief verdict;
     fuzz_docket_row(input);
+    fuzz_docket_call(input);
     fuzz_docket_position(input);
     (void)fuzz_docket_verdict(input, &verdict);
     fuzz_docket_table(input);

@@ -27,13 +27,23 @@ function caseRow({ question, subject, outcome, odds, ballots, time }) {
 export const casesTable = (cases) => (cases.length === 0 ? hint('No case is sealed here yet. Members vote with ', html('code', {}, 'credimus import --known'), '.')
   : table(['Case', 'Verdict', 'Odds reached', 'Ballots', 'Sealed'], cases.map(caseRow).reverse()));
 
+/** Liars can choose which cases get a row. @param {{pending: number, lapsed: number, later: number} | null} caseload */
+function countNote(caseload) {
+  if (!caseload) return html('p', { id: 'caseload' }, 'The bound also counts cases that lack a quorum, and so a row. Check that yours are all here.');
+  const { pending, lapsed, later } = caseload;
+  return html('p', { id: 'caseload' }, pending + lapsed === 0 ? 'Every case that has begun has a row.'
+    : [html('strong', {}, `${plural(pending + lapsed, 'case')} began and got no row`),
+      `: ${figure(pending)} still open, ${figure(lapsed)} lapsed. The bound counts those too, so the rows alone may be wrong more often.`],
+  later > 0 && ` The jury sealed ${figure(later)} more after this table’s end.`);
+}
+
 /** Only what the certificate itself says stands beside the tick. @param {any} result of the verifier */
-export function certifiedCases({ belief, table: { after, until, rows, oneIn, members } }) {
+export function certifiedCases({ belief, table: { after, until, rows, oneIn, members, caseload } }) {
   const [decided, last] = [rows.filter(({ outcome }) => outcome !== null).length, rows.slice(-ROWS_SHOWN)];
   return [
     html('p', { id: 'range' }, `It has ${plural(rows.length, 'case')}, ${figure(decided)} of them decided: all after position ${after}, up to ${until}.`,
       ` That one was sealed at ${timeOf(Number(belief.standing.sinceUs) / 1000)}.`),
-    boundNote({ ...belief.jury, one_in: oneIn }, members),
+    boundNote({ ...belief.jury, one_in: oneIn }, members), countNote(caseload),
     last.length > 0 && folded(`The last ${plural(last.length, 'row')}`,
       table(['Case', 'Verdict', 'Odds reached'], last.map((row) => [exact(row.subject), verdictOf(row.outcome), reached(row.odds)]))),
   ];

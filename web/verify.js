@@ -22,7 +22,7 @@ const INT_MIN = -(2n ** 63n);
 const INT_MAX = 2n ** 63n - 1n;
 const UINT_MAX = 2n ** 64n - 1n;
 const APART_FROM = 2n; // the level "major"
-const RULES_NEWEST = 9;
+const RULES_NEWEST = 10;
 const VALUE_MAX = 2n ** 53n - 1n;
 const TERM_MAX = 50000n * 10n ** 9n;
 const ONE_IN_MAX = 1000000n;
@@ -233,6 +233,7 @@ const CASE = { ...BELIEF_WITH_TERMS, mode: zero, logOdds: listOf(zero, 2, 64), f
 const DOCKET = tuple({
   number: number(1n, UINT_MAX), decided: uint, before: hash, previousLeaf: uint, skipLeaf: uint,
   ballots: listOf(tuple({ member: upTo(255n), vote: number(-1n, 63n), odds: uint32 }), 0, MEMBERS_MAX) });
+const SEAL = tuple({ before: hash, jurors: hash, guilty: listOf(upTo(255n), 0, MEMBERS_MAX) });
 const ROW_NUMBERS = tuple({ odds: uint32, ballots: number(1n, 256n), heads: upTo(256n), oneIn: number(2n, ONE_IN_MAX), seconds: upTo(UINT_MAX / MILLION) });
 const BELIEF = (value, name) => value.length > 20 ? growing(hasOdds(value[20]) ? CASE : BELIEF_WITH_TERMS)(value, name)
   : tuple(value.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name); // what says nothing is not written
@@ -252,6 +253,8 @@ const TOPIC = growing({
   height: uint, list: hash, count: uint });
 const LIST_FIELD = tuple({
   word: shown(4), terms: tuple({ witnesses: orNull(upTo(256n)), covers: upTo(1n), objections: upTo(1000000n) }), wanted: number(1n, 256n) });
+const CASES_FIELD = tuple({ word: shown(5), timing: tuple({ deadlineUs: uint, early: upTo(1n) }), since: number(1n, UINT_MAX),
+  sealed: upTo(INT_MAX), pending: upTo(INT_MAX), lapsed: upTo(INT_MAX) });
 
 /** From rules 6 on, a list's first later field says how many witnesses an entry takes, and whether entries cover. */
 function readTopic(bytes) {
@@ -259,6 +262,8 @@ function readTopic(bytes) {
   const { shared, ...topic } = TOPIC(value, 'the topic');
   const list = Array.isArray(value[6]) && value[6].length === 3 && value[6][0] === 'list' ? LIST_FIELD(value[6], 'the terms of the list') : null;
   insist(!list || shared.mode === 1n, 'only a list has witnesses');
+  topic.cases = value[6]?.length === 6 && value[6][0] === 'cases' ? CASES_FIELD(value[6], 'the count of cases') : null;
+  insist(!topic.cases || shared.terms.oneIn, 'only a calibrated jury counts cases');
   if (shared.terms.oneIn) insist(shared.jury?.secret === 0n && shared.jury.strengths.length === 0, 'the terms do not suit a calibrated jury');
   else insist(shared.terms.cap > 0n, 'the terms have no cap');
   return { ...topic, ...shared, marking: MARKINGS[shared.marking], wanted: Number(list?.wanted ?? 0), hasCovers: list?.terms.covers === 1n };
@@ -355,10 +360,10 @@ function readLater(belief, field) {
 }
 
 /** A calibrated jury's case has odds, as the API gives them, and no probability. Only a table reads its docket field. */
-function readCase({ standing, status, contributors, items, heads, odds, terms }, docket) {
+function readCase({ standing, status, contributors, items, heads, odds, terms }, docket, seal) {
   insist(standing && contributors <= items && items <= heads && (standing.closed ? items > 0n : heads + odds === 0n), 'the counts of the case do not fit');
   insist((status === 1n) === (odds >= terms.oneIn), 'the status of the case is not what its odds give');
-  return { modeName: 'panel', capped: 0, promise: null, textbook: null, logOdds: [], docket,
+  return { modeName: 'panel', capped: 0, promise: null, textbook: null, logOdds: [], docket, seal,
     jury: { one_in: Number(terms.oneIn), by_class: terms.byClass === 1n, odds: Number(odds), members: Number(heads) } };
 }
 
@@ -368,7 +373,7 @@ function readBelief(bytes) {
   if (value[0] === 18n) return CALIBRATION(value, 'the calibration');
   const belief = checkBelief(BELIEF(value, 'the belief'));
   return { ...belief, jury: null, isOwnerless: belief.mode > 2n && value[25] === 1n,
-    ...(belief.terms?.oneIn ? readCase(belief, value[26]) : readLater(belief, value[24])) };
+    ...(belief.terms?.oneIn ? readCase(belief, value[26], value[27]) : readLater(belief, value[24])) };
 }
 
 // Trees (RFC 9162, section 2.1).
@@ -703,7 +708,7 @@ function readVersion(bytes) {
   const match = /^credimus\/certificate\/([1-9][0-9]*)\n/.exec(String.fromCharCode(...bytes.subarray(0, 64)));
   insist(match, 'the file is not a certificate');
   const version = decimalOf(match[1], 'the version');
-  if (version > 4n) throw new NotChecked('its format is newer than this page');
+  if (version > 5n) throw new NotChecked('its format is newer than this page');
   return version;
 }
 
@@ -749,7 +754,7 @@ function readFile(bytes) {
   if (bytes.length > LIST_BYTES_MAX) throw new NotChecked(TOO_LARGE);
   const lines = new Lines(textOf(bytes, 'the file'));
   lines.take();
-  const file = { hasTopics, hasCovers, hasCases: version === 4n, ...readClaim(lines, hasTopics, hasCovers) };
+  const file = { hasTopics, hasCovers, hasCases: version >= 4n, ...readClaim(lines, hasTopics, hasCovers) };
   file.state = lines.record('state');
   file.stateIndex = lines.decimal('state-index');
   file.stateProof = lines.all('state-proof', PROOF_HASHES_MAX, hash);
@@ -760,7 +765,9 @@ function readFile(bytes) {
   file.handovers = lines.all('handover', hasTopics ? Infinity : HANDOVERS_MAX, (record) => record);
   file.later = hasTopics ? lines.all('later', Infinity, (record) => record) : [];
   insist(file.later.every((record) => record.length <= LATER_LINE_BYTES_MAX), 'a later line is too long');
-  if (lines.nextIs('after')) Object.assign(file, readTableLines(lines, file));
+  if (version === 5n || lines.nextIs('after')) Object.assign(file, readTableLines(lines, file));
+  if (version === 5n) Object.assign(file, { called: hash(lines.record('ballots-hash'), 'ballots-hash'), calls: [] });
+  while (file.calls && lines.nextIs('jurors')) file.calls.push([lines.value('jurors'), lines.values('ballots', Infinity)]);
   if (file.claim === 'list') file.entries = lines.values('entry', Infinity);
   insist(lines.take() === '', 'there is no empty line before the note');
   file.note = lines.rest;
@@ -1077,10 +1084,15 @@ async function provenEntry(subject, lookup, topic) {
   return null;
 }
 
+/** The lines in the first `later`, if they begin with this word. */
+function laterLines({ later: [first] }, word) {
+  return first && equal(first.subarray(0, word.length + 1), encoder.encode(`${word} `)) ? new Lines(textOf(first, word)) : null;
+}
+
 async function stepEntry(found) {
-  const { file: { later: [first] }, topic, belief } = found;
-  if (!topic?.wanted || !first || !equal(first.subarray(0, 6), encoder.encode('found '))) return null;
-  const lines = new Lines(textOf(first, 'the entry'));
+  const { file, topic, belief } = found;
+  const lines = topic?.wanted && laterLines(file, 'found');
+  if (!lines) return null;
   found.entry = await provenEntry(belief.subject, readLookup(lines), topic);
   insist(lines.rest === '', 'the entry has trailing text');
   return 'its entry is in the signed list';
@@ -1139,9 +1151,64 @@ async function stepTable(found) {
   for (const line of file.rows) running = await sha256(running, encoder.encode(line));
   insist(equal(running, signed), 'its rows are not the cases the members signed');
   const least = (field, last) => rows.reduce((so, row) => Math.min(so, row[field]), last);
-  found.table = { after: positionOf(file.after, file.afterHash), until: positionOf(count, signed), rows,
+  found.table = { after: positionOf(file.after, file.afterHash), until: positionOf(count, signed), rows, caseload: null, called: 0,
     oneIn: least('oneIn', belief.jury.one_in), members: least('members', belief.jury.members) };
   return `the ${rows.length} rows are the jury’s sealed cases up to that one, with none added or left out`;
+}
+
+/** A later jury of the same name began to count after this one's last verdict. */
+async function stepCount({ file, state, belief, table }) {
+  const lines = laterLines(file, 'topic');
+  if (!lines) return null;
+  const { topic, topicPath } = readTopicLines(lines);
+  const [{ name, cases }, [end]] = [readTopic(topic), belief.docket];
+  insist(lines.rest === '' && name === belief.topic, 'its count of cases is not of its jury');
+  await insistInTrie(await sha256(encoder.encode(name)), topic, topicPath, state.topics, 'its count of cases');
+  if (!cases || cases.since > belief.standing.since || cases.sealed < end) return null;
+  table.caseload = { pending: Number(cases.pending), lapsed: Number(cases.lapsed), later: Number(cases.sealed - end) };
+  return 'its count of cases is in the signed state';
+}
+
+const ascend = (places) => places.every((place, i) => place < MEMBERS_MAX && (i === 0 || place > places[i - 1]));
+
+/** The bytes of a line of jurors or ballots. `fits` judges what follows each place. */
+function rollText(text, fits) {
+  const words = text.split(' ').map((word) => /^(\d*)(.?)(.*)$/s.exec(word));
+  insist(ascend(words.map((word) => decimalOf(word[1], 'a place'))) && words.every((word) => fits(word[2], word[3])), 'a roll call is malformed');
+  return encoder.encode(text);
+}
+
+const jurorsHash = (text) => sha256(rollText(text, (mark, name) => ':!'.includes(mark) && isName(name)));
+
+function sealOf(belief) {
+  const seal = SEAL(belief.seal, 'the seal');
+  insist(ascend(seal.guilty), 'a roll call is malformed');
+  return seal;
+}
+
+/** Only a hash of zeros shows that the first rows have no roll call. */
+async function stepBallots({ file, belief, table }) {
+  if (!file.calls) return null;
+  const isBallot = (mark, text, [vote, odds = '', ...more] = text.split(':')) => mark === ':' && more.length === 0
+    && (vote === '-' || decimalOf(vote, 'a vote') < belief.hypotheses.length) && decimalOf(odds, 'odds') < 2 ** 32;
+  let running = file.called;
+  for (const [names, lines] of file.calls) {
+    const jurors = await jurorsHash(names);
+    insist(lines.length > 0, 'a roll call is malformed');
+    for (const line of lines) running = await sha256(running, jurors, rollText(line, isBallot));
+    table.called += lines.length;
+  }
+  const [{ before, jurors }, uncalled] = [sealOf(belief), file.rows.length - table.called];
+  const last = belief.docket[5].map(([place, vote, odds]) => `${place}:${vote < 0n ? '-' : vote}:${odds}`).join(' ');
+  insist((uncalled === 0 || (uncalled > 0 && !file.called.some(Boolean))) && equal(running, await sha256(before, jurors, encoder.encode(last))),
+    'its ballots are not the ones the members signed');
+  return `the ballots on ${table.called} cases are signed, with the names of that time`;
+}
+
+async function stepJurors({ file, belief }) {
+  const lines = file.hasCases && laterLines(file, 'jurors');
+  if (lines) insist(equal(await jurorsHash(lines.value('jurors')), sealOf(belief).jurors) && lines.rest === '', 'its voters are not the ones the members signed');
+  return null;
 }
 
 /** A step that names claims is only for those, and one that says null had nothing to check.
@@ -1152,7 +1219,8 @@ const STEPS = [
   ['partition', stepLevels], ['parameters', stepParameters], ['weight', stepWeight],
   ['belief', stepBelief, ['leaf', 'table']], ['belief', stepSubject, ['subject']], ['topic', stepTopic, ['subject', 'absence', 'list']],
   ['entry', stepEntry, ['subject']], ['absence', stepAbsence, ['absence']], ['list', stepList, ['list']],
-  ['version', stepVersion], ['table', stepTable, ['table']],
+  ['version', stepVersion], ['table', stepTable, ['table']], ['count', stepCount, ['table']], ['ballots', stepBallots, ['table']],
+  ['jurors', stepJurors, ['leaf']],
 ];
 
 /** The time up to which the claim is known to hold. An ended subject can come back under the same id. */

@@ -382,7 +382,7 @@ struct credimus_inquiry {
     size_t history_size;
     const char *after; /* the position at which a table must begin, such as the last one's `until`; or NULL */
     /* Above 0, only a verdict or a table with at least these odds passes, against all the liars that the signing group
-     * tolerates. A question that is shared by its subject must have no owner. */
+     * tolerates; for a jury's cases, the smallest group from the trusted one on. A question that is shared by its subject must have no owner. */
     uint32_t one_in;
     uint32_t
         allows_independent; /* not 0: those odds may rest on the claim that the members' evidence is independent */
@@ -436,6 +436,40 @@ struct credimus_findings {
 int credimus_trust_judge(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
                          const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
                          struct credimus_findings *findings, const char **fault);
+
+/* A position among the ballots of a verified table. It points into the certificate. */
+struct credimus_calls {
+    uint64_t uncalled; /* the next so many rows have no certified ballots */
+    struct credimus_list lines, jurors;
+};
+
+/* What a table says beyond its rows. The counts are of the whole jury, as the certificate was signed. */
+struct credimus_account {
+    struct credimus_calls calls; /* at its first row */
+    uint64_t pending;            /* cases that have begun, and are still open */
+    uint64_t lapsed;             /* those that have ended without a row */
+    uint64_t sealed_later;       /* rows after the table's last */
+    uint32_t is_counted;         /* 0: it does not say, and any number of cases may lack a row */
+    uint32_t has_ballots;
+};
+
+/* Like credimus_trust_judge, and also writes `account` for CREDIMUS_HOLDS: zeros, unless it is a table. */
+int credimus_trust_account(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
+                           const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
+                           struct credimus_findings *findings, struct credimus_account *account, const char **fault);
+
+/* A member, as a case was sealed. */
+struct credimus_juror {
+    uint32_t member; /* its place */
+    uint32_t has_ballot;
+    int32_t vote; /* the index of a hypothesis; -1: none */
+    uint32_t odds;
+    uint32_t has_proof;            /* against it, so that its ballot did not count */
+    char name[CREDIMUS_NAME_SIZE]; /* empty if it had voted and left */
+};
+
+/* Call it once for each row. Returns the number of its jurors, or 0 if its ballots are not certified. */
+uint32_t credimus_calls_next(struct credimus_calls *calls, struct credimus_juror jurors[CREDIMUS_MEMBERS_MAX]);
 
 /* Returns a sentence on what a group of one, two or three `members` withstands, to be shown with its verdicts; NULL for a
  * larger group. The string is static. */

@@ -52,7 +52,7 @@ from ._rounds import Round
 from ._sample import Sample
 from ._sightings import Refusal, Reported
 from ._spot_check import SpotCase, SpotCheck, SpotChecked, Weighed
-from ._table import CertifiedTable, verify_table
+from ._table import Caseload, CertifiedJuror, CertifiedTable, verify_table
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
 from ._trust import Trust
 from ._verify import (
@@ -72,7 +72,8 @@ __version__ = _version
 
 __all__ = [
     "Ack", "Amount", "Attachment", "BadAnswer", "Ballot", "Ballots", "Ban", "Belief", "Below", "Blocking", "Blocklist",
-    "BlocklistEntry", "Calibration", "Case", "Cases", "Cast", "CertifiedEntry", "CertifiedList", "CertifiedTable",
+    "BlocklistEntry", "Calibration", "Case", "Caseload", "Cases", "Cast", "CertifiedEntry", "CertifiedJuror",
+    "CertifiedList", "CertifiedTable",
     "CertifiedTerms", "CertifiedTopic", "Change", "Combined", "Cover", "Decision", "Decisions", "Doubt", "Duration",
     "Error", "Event", "Events", "Evidence", "Finding", "Follower", "Found", "InvalidCertificate", "InvalidReceipt",
     "Jury", "Lead", "LeftOut", "ListStanding", "Listing", "Member", "Move", "Moved", "Moves", "NotChecked", "Note",

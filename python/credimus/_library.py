@@ -250,6 +250,33 @@ class Findings(Structure):
     ]  # fmt: skip
 
 
+class Calls(Structure):
+    """struct credimus_calls"""
+
+    _fields_ = [("uncalled", c_uint64), ("lines", List), ("jurors", List)]
+
+
+class Account(Structure):
+    """struct credimus_account"""
+
+    _fields_ = [
+        ("calls", Calls),
+        *((name, c_uint64) for name in ("pending", "lapsed", "sealed_later")),
+        *((name, c_uint32) for name in ("is_counted", "has_ballots")),
+    ]
+
+
+class Juror(Structure):
+    """struct credimus_juror"""
+
+    _fields_ = [
+        *((name, c_uint32) for name in ("member", "has_ballot")),
+        ("vote", c_int32),
+        *((name, c_uint32) for name in ("odds", "has_proof")),
+        ("name", c_char * 65),
+    ]
+
+
 class Guesses(Structure):
     """struct credimus_guesses"""
 
@@ -329,7 +356,10 @@ library = CDLL(str(files("credimus") / "libcredimus.so"))
 library.credimus_trust_size.restype = c_size_t
 library.credimus_trust_open.argtypes = (*BUFFER * 2, c_void_p)
 library.credimus_trust_follow.argtypes = (c_void_p, *BUFFER * 2, POINTER(Roster))
-library.credimus_trust_judge.argtypes = (c_void_p, *BUFFER, POINTER(Inquiry), *BUFFER, POINTER(Findings), FAULT)
+library.credimus_trust_account.argtypes = (
+    c_void_p, *BUFFER, POINTER(Inquiry), *BUFFER, POINTER(Findings), POINTER(Account), FAULT,
+)  # fmt: skip
+library.credimus_calls_next.argtypes = (POINTER(Calls), POINTER(Juror))
 library.credimus_docket_next.argtypes = (POINTER(List), POINTER(Case))
 library.credimus_decide.argtypes = (POINTER(Table), POINTER(Decision), FAULT)
 library.credimus_decide_many.argtypes = (POINTER(Table), c_void_p, c_size_t, POINTER(Decisions), FAULT)

@@ -516,7 +516,13 @@ class Member:
         return verdict
 
     def table_certificate(
-        self, topic: str, after: str | int | datetime = 0, *, limit: int | None = None, first_epoch: int | None = None
+        self,
+        topic: str,
+        after: str | int | datetime = 0,
+        *,
+        limit: int | None = None,
+        first_epoch: int | None = None,
+        ballots: bool = False,
     ) -> bytes:
         """The certificate of a calibrated jury's sealed cases, for `verify_table`.
 
@@ -525,9 +531,10 @@ class Member:
             after: The last table's `until`, 0 for the start, or a time with its zone.
             limit: The most cases; a million by default.
             first_epoch: As for `certificate`.
+            ballots: Also certify each member's ballots.
         """
         start: Fields = {"since": in_utc(after, "after")} if isinstance(after, datetime) else {"after": after}
-        query = {**start, "limit": limit, "first_epoch": first_epoch}
+        query = {**start, "limit": limit, "first_epoch": first_epoch, "ballots": "true" if ballots else None}
         return self._connection.fetch(f"{_topic(topic)}/table", query, most=LIST_BYTES_MAX)
 
     def measure(

@@ -1,9 +1,12 @@
 """A service that acts on thousands of verdicts checks one certificate, and must know that no case was left out."""
 
 from array import array
+from collections.abc import Iterator
+from ctypes import addressof, create_string_buffer, string_at
 from dataclasses import dataclass
 from datetime import datetime
 from fractions import Fraction
+from typing import NamedTuple
 
 from . import _library
 from ._amounts import Duration
@@ -13,6 +16,29 @@ from ._library import library
 from ._promise import explain_case
 from ._trust import Trust
 from ._verify import _certificate, _demand, _hypotheses, _judge, _policy, _small_group, _time
+
+
+class Caseload(NamedTuple):
+    """A jury's cases that had begun and had no row, as its table was signed; and the rows after that table."""
+
+    pending: int
+    lapsed: int
+    sealed_later: int
+
+    @property
+    def missing(self) -> int:
+        """The bound counts these cases too, so the rows alone may be wrong more often."""
+        return self.pending + self.lapsed
+
+
+class CertifiedJuror(NamedTuple):
+    """A member, as a case was sealed. `vote` is None if it abstained or had `cast` nothing. A `proof` voids it."""
+
+    name: str
+    cast: bool
+    vote: str | None
+    odds: int
+    proof: bool
 
 
 @dataclass(frozen=True, repr=False, eq=False)
@@ -26,6 +52,7 @@ class CertifiedTable(Cases):
         members: Likewise the fewest that the jury had.
         as_of: When its last case was sealed; `max_age` goes by this.
         founder_alone: It was checked against one key, which can sign any history.
+        caseload: None if the certificate does not say; any number of cases may then lack a row.
     """
 
     needed_odds: "array[int]"
@@ -37,6 +64,27 @@ class CertifiedTable(Cases):
     height: int
     as_of: datetime
     founder_alone: bool
+    caseload: Caseload | None = None
+    _calls: tuple[int, bytes] | None = None
+
+    def jurors(self) -> Iterator[tuple[CertifiedJuror, ...]]:
+        """For each case, the members of that time with their ballots; none for a case from before rules 10."""
+        if self._calls is None:
+            raise ValueError("this table has no ballots; fetch it with table_certificate(..., ballots=True)")
+        lines, found = create_string_buffer(self._calls[1]), (_library.Juror * 256)()
+        calls = _library.Calls(self._calls[0], _library.List(addressof(lines), len(self._calls[1])))
+        votes = [*self.hypotheses, None]
+        for _ in self.needed_odds:
+            yield tuple(
+                CertifiedJuror(
+                    it.name.decode() or f"place {it.member}",
+                    bool(it.has_ballot),
+                    votes[it.vote],
+                    it.odds,
+                    bool(it.has_proof),
+                )
+                for it in found[: library.credimus_calls_next(calls, found)]
+            )
 
     @property
     def small_group(self) -> str | None:
@@ -64,7 +112,9 @@ def verify_table(
     `after` is the position at which the table must begin: the last table's `until`, or 0 for the jury's start.
     """
     file, demand = _certificate(certificate), _demand(_library.TABLE, _policy(None, None, 0, threshold), topic)
-    found, founder_alone = _judge(file, genesis, roster, demand, max_age, one_in, after)
+    account = _library.Account()
+    found, founder_alone = _judge(file, genesis, roster, demand, max_age, one_in, after, account=account)
+    calls = account.calls.uncalled, string_at(account.calls.lines.rest, account.calls.lines.size)
     subjects, answers, odds, ballots, needed_odds = [], array("b"), array("I"), array("H"), array("I")
     rows, row = found.docket.rows, _library.Case()
     while library.credimus_docket_next(rows, row):
@@ -83,4 +133,6 @@ def verify_table(
         height=found.claim.belief.verdict.height,
         as_of=_time(found.claim.as_of_us),
         founder_alone=founder_alone,
+        caseload=Caseload(account.pending, account.lapsed, account.sealed_later) if account.is_counted else None,
+        _calls=calls if account.has_ballots else None,
     )

@@ -105,6 +105,7 @@ class Trust:
         self._handovers = self._note = b""
         self._is_group_file = "addresses" in fields
         self._take_handovers(fields.get("handovers", "").encode())
+        self._given = self._newest
         if self._path is not None and self._path.exists():
             self._recall(_contents(self._path, TRUST_BYTES_MAX))
 

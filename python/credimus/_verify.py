@@ -352,6 +352,7 @@ def _judge(
     one_in: int = 0,
     after: str | int | None = None,
     allow_independent: bool = False,
+    account: _library.Account | None = None,
 ) -> tuple[_library.Findings, bool]:
     if not 0 <= one_in < 1 << 32:
         raise ValueError("one_in is out of range")
@@ -364,7 +365,12 @@ def _judge(
         _library.Inquiry(demand, history, len(history), position, one_in, bool(allow_independent)),
         found.claim,
     )
-    answer = library.credimus_trust_judge(trusted.checked, file, len(file), inquiry, *_scratch.buffer, found, fault)
+    arguments = file, len(file), inquiry, *_scratch.buffer, found, account or _library.Account()
+    answer = library.credimus_trust_account(trusted.checked, *arguments, fault)
+    # It is valid by the newest keys. But the bound on a case goes by the members that the caller gave.
+    may_have_grown = answer == _library.UNEXPECTED and one_in and trusted.epoch > trust._given.epoch
+    if may_have_grown and library.credimus_trust_account(trust._given.checked, *arguments, None) == _library.HOLDS:
+        answer = _library.HOLDS
     if answer == _library.TWO_HISTORIES:
         trust._keep(proof := trust._proof(file, history))
         raise TwoHistories(proof)

@@ -21,12 +21,13 @@ async function judge({ file, roster, demand: { min_support: minSupport, min_accu
 for (const one of claims.cases)
   test(`${one.about}: ${one.answer}`, async () => assert.deepEqual(await judge(one), [one.answer, one.entries]));
 
-for (const { about, answer, file, table } of claims.dockets)
+for (const { about, answer, file, table, caseload = null, called = 0 } of claims.dockets)
   test(`${about}: ${answer}`, async () => {
     const { ok, isChecked, result } = await verifyCertificate(new TextEncoder().encode(file), genesis);
     assert.deepEqual([ok, isChecked], [answer === 'holds', answer !== 'not checked']);
     if (ok) assert.equal(shortfallOf(result, {}), table && 'for something else');
     if (!table) return;
+    assert.deepEqual([result.table.caseload && Object.values(result.table.caseload), result.table.called], [caseload, called]);
     const { after, until, oneIn, members, rows } = result.table;
     assert.deepEqual({ after, until, one_in: oneIn, members, rows: rows.map((row) => Object.values(row).slice(0, 4)) }, table);
   });

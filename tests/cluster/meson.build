@@ -78,6 +78,7 @@ foreach name, arguments : {
   'rule_lists': [],
   'dockets': [],
   'sealed': [],
+  'audits': [],
   'jury_series': [],
   'true_rounds': [],
   'keys': [],

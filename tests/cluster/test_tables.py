@@ -176,7 +176,7 @@ def a_table_spans_other_terms_and_members() -> None:
     assert "weakest bound" in verify("--one-in", "50", expect=3)
     table(str(DAY + 8))
     assert [row[0] for row in rows(verify("--one-in", "50", "--format", "csv"))[1:]] == ["stricter", "fewer"]
-    assert "107,place 3,malicious,90" in run("export", "--topic", "t", "--format", "ballots")
+    assert "107,m3,malicious,90" in run("export", "--topic", "t", "--format", "ballots")
 
 
 with Cluster(4) as cluster:

@@ -1,7 +1,8 @@
-"""Good and tampered certificates of version 4, for claims.py: a calibrated jury's cases and tables, written from
+"""Good and tampered certificates of versions 4 and 5, for claims.py: a calibrated jury's cases and tables, written from
 docs/clients/formats.md, "Dockets". Some are signed although they are malformed, so that no hash refuses them."""
 
 import itertools
+from base64 import b64encode
 from collections.abc import Iterator
 from typing import Any
 
@@ -151,14 +152,103 @@ def malformed_tables() -> Iterator[Vector]:
         yield vector(f"a table whose case has {changes}", table(ROWS, **changes))
 
 
+def counted(load: list[Any], name: str = "fraud", shown: list[Any] | None = None, tail: str = "") -> str:
+    """A table with its jury's record, in which `shown` takes the place of the signed count."""
+    group = Group({}, logged=array(CASE, {"before": hashes(ROWS)[-2]}))
+    terms = [CLASSES, 0, DAY_US, 1, group.logged[20], [0, []]]
+    signed, other = (
+        cbor.encode([23, name, terms, 1, ZEROS, 0, *([["cases", [0, 1], *it]] if it else [])])
+        for it in (load, shown or load)
+    )
+    group.topics = [(sha256(name.encode()), signed), (sha256(b"other"), b"")]
+    proof = (group.topic_lines(name) + tail).encode().replace(b64encode(signed), b64encode(other))
+    return with_rows(with_later(as_version(4, group.of_logged()), proof), ROWS, 2)
+
+
+def with_later(file: str, text: bytes) -> str:
+    return file.replace("\n\n", f"\n{lines('later', text)}\n", 1)
+
+
+def holding(about: str, file: str, like: str, **more: object) -> Vector:
+    return next(it for it in good_tables() if it["about"] == like) | {"about": about, "file": file} | more
+
+
+def counts() -> Iterator[Vector]:
+    load = [7, 8, 490, 2]
+    for about, signed, said in [
+        ("cases without a row", load, [490, 2, 3]), ("no case without a row", [1, 5, 0, 0], [0, 0, 0]),
+        ("the count of a later jury", [8, 8, 0, 0], None), ("the count of a shorter docket", [7, 4, 0, 0], None),
+        ("a jury that counts nothing", [], None),
+    ]:  # fmt: skip
+        yield holding(f"a table with {about}", counted(signed), "a table's end", caseload=said)
+    for i in range(4):
+        yield vector(f"count {i} changed", counted(load, shown=[it - (at == i) for at, it in enumerate(load)]))
+    for signed in [0, 5, 0, 0], [7, 5, 2**63, 0], [7, 5, 0, -1]:
+        yield vector(f"a signed count {signed}", counted(signed))
+    yield vector("the count of another topic", counted(load, "spam"))
+    yield vector("a line after the count", counted(load, tail="x\n"))
+
+
+OLD, NEW = "0:north 1:east 2:s:\u00fcd! 3:gone", "0:north 1:east 2!south 3:west"
+CALLS = [
+    (OLD, "0:0:30 1:0:30 3:0:31"), (OLD, "0:2:5 1:-:0 2:1:7 3:0:1"), (NEW, "0:2:9 1:2:9 2:2:9 255:2:9"), (NEW, "1:-:0"),
+    (NEW, f"0:1:90 1:-:0 2:1:90 3:1:{2**32 - 1}"),
+]  # fmt: skip
+
+
+def called(calls: list[tuple[str, str]], after: int = 0, skipped: int = 0, **changes: object) -> str:
+    """A table whose last rows have these roll calls, without the first that are `skipped`."""
+    steps = (sha256(jurors.encode()) + ballots.encode() for jurors, ballots in calls)
+    running = [*itertools.accumulate(steps, sha256, initial=ZEROS)]
+    text = lines("ballots-hash", running[skipped])
+    for jurors, run in itertools.groupby(calls[skipped:], lambda it: it[0]):
+        text += f"jurors {jurors}\n" + "".join(f"ballots {ballots}\n" for _, ballots in run)
+    file = table(ROWS, after, **{"later": [running[-2], sha256(NEW.encode()), [2]]} | changes)
+    return as_version(5, file.replace("\n\n", f"\n{text}\n", 1))
+
+
+def roll_calls() -> Iterator[Vector]:
+    file = called(CALLS)
+    yield holding("a table with ballots", file, "a whole table", called=5)
+    yield holding("ballots from its third row on", called(CALLS[2:]), "a whole table", called=3)
+    yield holding("the end of a table with ballots", called(CALLS, 2, 2), "a table's end", called=3)
+    yield holding("an empty table with ballots", called(CALLS, 5, 5), "an empty table", called=0)
+    yield from (vector(f"the first {count} roll calls left out", called(CALLS, 0, count)) for count in (1, 5))
+    yield vector("more roll calls than rows", called(CALLS, 2))
+    yield vector("ballots as version 4", as_version(4, file))
+    for old, new in [
+        ("0:0:30", "0:1:30"), ("3:0:31", "3:0:32"), (" 3:0:31", ""), ("3:0:31", "2:0:31"), ("0:1:90", "0:1:91"),
+        ("3:gone", "3:west"), ("3:west", "3:gone"), ("2!south", "2:south"), (" 2:s:\u00fcd!", ""),
+        (f"jurors {OLD}\n", ""), (f"jurors {NEW}\n", ""), ("jurors ", "jurors 0:x\njurors "),
+        (lines("ballots-hash", ZEROS), ""), ("ballots 1:-:0\n", ""), ("\n\n", "\njurors 0:x\n\n"),
+    ]:  # fmt: skip
+        yield vector(f"roll calls with {new!r} for {old!r}", file.replace(old, new, 1))
+    for jurors in "", "0:a ", " 0:a", "0:", "0", ":a", "00:a", "1:a 0:b", "0:a 0:b", "256:a", "0:a+", f"0:{'a' * 65}":
+        yield vector(f"signed jurors {jurors!r}", called([(jurors, "0:0:1"), *CALLS[1:]]))
+    for ballots in "", "0:3:1", "0:0", "0:0:", "0::1", "0!0:1", "0:0:1:1", "0:0:1 ", "0:0:1 0:0:1", f"0:0:{2**32}":
+        yield vector(f"signed ballots {ballots!r}", called([(OLD, ballots), *CALLS[1:]]))
+    for guilty in [2, 2], [3, 2], [256], None:
+        yield vector(f"a seal with {guilty}", called(CALLS[4:], later=[ZEROS, sha256(NEW.encode()), guilty]))
+    yield vector("ballots without a seal", called(CALLS, later=...))
+
+
+def named_cases() -> Iterator[Vector]:
+    file = logged(later=[ZEROS, sha256(OLD.encode()), []])
+    yield vector("a case with its jurors", with_later(file, f"jurors {OLD}\n".encode()), "holds")
+    yield vector("a case with other jurors", with_later(file, f"jurors {NEW}\n".encode()))
+    yield vector("a line after the jurors", with_later(file, f"jurors {OLD}\nx\n".encode()))
+    yield vector("jurors without a seal", with_later(logged(), f"jurors {OLD}\n".encode()))
+
+
 def versions() -> Iterator[Vector]:
     for name, file in {"a case": logged(), "a case in the state": in_state(), "a table": table(ROWS)}.items():
-        yield from (vector(f"{name} as version {version}", as_version(version, file)) for version in (1, 2, 3))
-        yield vector(f"{name} as version 5", as_version(5, file), "not checked")
+        yield from (vector(f"{name} as version {version}", as_version(version, file)) for version in (1, 2, 3, 5))
+        yield vector(f"{name} as version 6", as_version(6, file), "not checked")
     other = Group({}, logged=belief("fraud", "a.png\t0\t2\tdecided", 12, 1)).of_logged()
     yield vector("another verdict as version 4", as_version(4, other))
     yield from (vector(f"its table as version {it}", with_rows(as_version(it, other), ROWS)) for it in (2, 4))
 
 
 def vectors() -> list[Vector]:
-    return [*cases(), *good_tables(), *tampered_tables(), *malformed_tables(), *versions()]
+    kinds = cases, good_tables, tampered_tables, malformed_tables, versions, counts, roll_calls, named_cases
+    return [one for kind in kinds for one in kind()]

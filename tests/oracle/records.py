@@ -77,6 +77,7 @@ TOPIC_TERMS = (
     [HYPOTHESES, 0, UINT, range(4), TERMS, [FLAG, many([NAME, range(50 * 10**9 + 1)])]],
     [[], 2, UINT, range(4), TERMS, [*MEASURE, range(1, 366 * 86400 + 1), range(10**6 + 1)]],
 )
+CASES_FIELD = ["cases", [UINT, FLAG], POSITIVE, *[range(2**63)] * 3]
 LIST_FIELD = ["list", [(COUNT, None), FLAG, range(10**6 + 1)], range(1, 257)]
 
 INTERVAL, NUMBER = [COUNT, INT, INT], [*MEASURE, range(1, 2**63), VALUE, VALUE]

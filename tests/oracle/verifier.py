@@ -187,6 +187,7 @@ class Signed:
     later: list[bytes]
     entries: list[str]
     table: tuple[int, bytes, list[str]] | None  # where it begins, and its rows
+    calls: tuple[bytes, list[tuple[str, list[str]]]] | None  # where they begin; jurors, each with their ballots
 
 
 def last_roster(lines: Lines, version: int, trusted: Roster) -> Roster:
@@ -229,8 +230,11 @@ def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
     parameters_data, members_data = unbase64(lines.take("parameters")), [*map(unbase64, lines.all("member"))]
     roster = last_roster(lines, version, trusted)
     later, entries = ([*map(unbase64, lines.all("later"))], lines.all("entry")) if version > 1 else ([], [])
-    has_table = version == 4 and lines.has("after")
+    has_table, calls = version == 5 or (version == 4 and lines.has("after")), None
     table = (number(lines.take("after")), digest(lines.take("after-hash")), lines.all("case")) if has_table else None
+    if version == 5:
+        start, runs = digest(lines.take("ballots-hash")), iter(lambda: lines.has("jurors"), False)
+        calls = start, [(lines.take("jurors"), lines.all("ballots")) for _ in runs]
     demand(all(0 < len(data) <= 48 * 1024 for data in later) and lines.line() == "", "the lines before the note")
     signers, size, root, height, share = note(lines.rest(), roster)
 
@@ -245,7 +249,7 @@ def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
     demand(leaf(parameters_data) == state[6] and (parameters[4] or [0])[0] <= height, "step 6")
     demand(records.threshold(parameters[1:3]) and Fraction(*parameters[1:3]) == share, "step 6")
     check_signers(roster, members, signers, share)
-    return Signed(roster, signers, size, root, state, later, entries, table)
+    return Signed(roster, signers, size, root, state, later, entries, table, calls)
 
 
 # Topics and entries
@@ -260,11 +264,15 @@ class Topic:
     count: int
     has_covers: bool
     witnesses: int | None  # from rules 6 on
+    cases: list[int] | None = None  # from rules 10 on
 
 
 def topic_in(signed: Signed, text: str, path: Path) -> Topic:
     _, name, terms, _, root, count, *later = records.read(unbase64(text), 23)
     demand(trie_has(signed.state[8], key_of(name), unbase64(text), path), "the topic's path")
+    if later and records.fits(later[0], ["cases", *[lambda _: True] * 5]):
+        demand(len(terms[4]) == 11 and records.fits(later[0], records.CASES_FIELD), "a jury's cases")
+        return Topic(name, terms[0], False, root, count, False, None, later[0][2:])
     if not later or not records.fits(later[0], ["list", lambda _: True, lambda _: True]):
         return Topic(name, terms[0], terms[1] == 1, root, count, False, None)
     demand(terms[1] == 1 and records.fits(later[0], records.LIST_FIELD), "a list's terms")
@@ -316,6 +324,7 @@ class Claim:
     topic: Topic | None = None
     subject: str | None = None
     entries: dict[str, Entry] = field(default_factory=dict)  # all of a list, or those that are shown
+    caseload: list[int] | None = None  # pending, lapsed, and sealed after a table
 
     @property
     def height(self) -> int:
@@ -418,6 +427,54 @@ def check_row(text: str, classes: int) -> None:
     demand(number(top) < classes if odds >= one_in else top == "-", "a row's verdict")
 
 
+def ascending_places(places: list[int]) -> bool:
+    return places == sorted(set(places) & set(range(256)))
+
+
+def words_of(text: str, pattern: str) -> list[re.Match[str]]:
+    words = [match for word in text.split(" ") if (match := re.fullmatch(f"([0-9]+){pattern}", word))]
+    demand(len(words) == text.count(" ") + 1 and ascending_places([number(it[1]) for it in words]), "a roll call")
+    return words
+
+
+def jurors_hash(text: str) -> bytes:
+    demand(all(records.NAME(it[2]) for it in words_of(text, "[:!](.+)")), "a juror's name")
+    return sha256(text.encode())
+
+
+def seal_of(case: list[Any]) -> list[bytes]:
+    shape = [records.HASH, records.HASH, records.many(range(256))]
+    demand(records.fits(case[27:28], [shape]) and ascending_places(case[27][2]), "a seal")
+    return case[27][:2]
+
+
+def check_calls(case: list[Any], rows: int, running: bytes, runs: list[tuple[str, list[str]]]) -> None:
+    called = sum(len(texts) for _, texts in runs)
+    demand(called == rows or (called < rows and running == ZEROS), "a roll call for each row")
+    for jurors, texts in runs:
+        demand(texts, "ballots after jurors")
+        for text in texts:
+            for it in words_of(text, ":(.+):(.+)"):
+                demand((it[2] == "-" or number(it[2]) < len(case[3])) and number(it[3]) in records.ODDS, "a ballot")
+            running = sha256(running, jurors_hash(jurors), text.encode())
+    last = " ".join(f"{place}:{'-' if vote < 0 else vote}:{odds}" for place, vote, odds in case[26][5])
+    demand(running == sha256(*seal_of(case), last.encode()), "all roll calls")
+
+
+def caseload_of(claim: Claim, end: int) -> list[int] | None:
+    if not (lines := Lines((claim.signed.later or [b""])[0])).has("topic"):
+        return None
+    topic = topic_in(claim.signed, *lines.with_path("topic"))
+    demand(lines.at == len(lines.file) and topic.name == claim.belief[22], "the table's jury")
+    since, sealed, *missing = topic.cases or [0, 0]
+    return [*missing, sealed - end] if since <= claim.belief[19][1][2] and sealed >= end else None
+
+
+def check_jurors(claim: Claim) -> None:
+    if (lines := Lines((claim.signed.later or [b""])[0])).has("jurors"):
+        demand(jurors_hash(lines.take("jurors")) == seal_of(claim.belief)[1] and lines.at == len(lines.file), "jurors")
+
+
 def a_table(claim: Claim, after: int, running: bytes, rows: list[str]) -> Claim:
     case, uint = claim.belief, records.UINT
     ballot = [range(256), range(-1, len(case[3])), records.ODDS]
@@ -430,16 +487,20 @@ def a_table(claim: Claim, after: int, running: bytes, rows: list[str]) -> Claim:
         check_row(row, len(case[3]))
         running = sha256(running, row.encode())
     demand((after + len(rows), running) == (count, sha256(before, "\t".join(map(str, last)).encode())), "all rows")
-    return replace(claim, kind="table")
+    if claim.signed.calls:
+        check_calls(case, len(rows), *claim.signed.calls)
+    return replace(claim, kind="table", caseload=caseload_of(claim, count))
 
 
 def certificate(lines: Lines, roster: Roster) -> Claim:
     """Checks all but the entries of a list."""
-    version = lines.version("certificate", 4)
+    version = lines.version("certificate", 5)
     if version != 3 and lines.has("belief"):
         data = unbase64(lines.take("belief"))
         claim = (a_question if version == 1 or lines.has("index") else a_subject)(data, lines, version, roster)
-        demand((version == 4) == records.is_case(claim.belief), "the version of a case")
+        demand((version >= 4) == records.is_case(claim.belief), "the version of a case")
+        if version == 4 and claim.kind == "question" and not claim.signed.table:
+            check_jurors(claim)
         return a_table(claim, *claim.signed.table) if claim.signed.table else claim
     demand(version in (2, 3), "the version of a topic")
     topic_lines = lines.with_path("topic")

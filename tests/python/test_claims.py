@@ -59,8 +59,20 @@ class Claims(unittest.TestCase):
                         demand = {}
                     got = verify_table(file, GENESIS, after=case["table"]["after"], **demand)
                     self.assertEqual([[it.subject, *it[2:]] for it in got], case["table"]["rows"])
+                    self.assertEqual(got.caseload and [*got.caseload], case.get("caseload"))
+                    if "called" in case:
+                        self.assertEqual(sum(map(bool, got.jurors())), case["called"])
+                    else:
+                        self.assertRaises(ValueError, list, got.jurors())
                 else:
                     self.assertEqual(verify(file, GENESIS).subject, "a.png")
+
+    def test_ballots_have_the_names_of_their_time(self) -> None:
+        (file,) = (it["file"] for it in CLAIMS["dockets"] if it["about"] == "a table with ballots")
+        first, _, third, _, last = verify_table(file.encode(), GENESIS).jurors()
+        self.assertEqual(first[2:], (("s:\u00fcd!", False, None, 0, False), ("gone", True, "legit", 31, False)))
+        self.assertEqual(last[1:3], (("east", True, None, 0, False), ("south", True, "fraud", 90, True)))
+        self.assertEqual([it.name for it in third[3:]], ["west", "place 255"])
 
     def test_a_verdict_has_an_accuracy_only_if_it_was_measured(self) -> None:
         measured = verify(FILES["124 right of 140"], GENESIS)

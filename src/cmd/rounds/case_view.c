@@ -24,13 +24,13 @@ const char *case_view_voter(const json_t *ballot, char buffer[CASE_VIEW_PLACE_BY
     return buffer;
 }
 
-static void case_view_print_ballot(const json_t *ballot) {
+void case_view_print_ballot(const json_t *ballot) {
     char text[CASE_VIEW_TEXT_BYTES];
     const char *vote = reply_text(ballot, "vote", NULL);
     (void)fputs("    ", stdout);
     screen_print_cell(stdout, screen_name(case_view_voter(ballot, text)), CASE_VIEW_NAME_COLUMNS);
     if (vote == NULL)
-        (void)puts("  abstains");
+        (void)puts(json_is_false(json_object_get(ballot, "cast")) ? "  had cast no ballot" : "  abstains");
     else
         (void)printf("  %s, with odds of %lld\n", screen_cleaned(vote, text, sizeof text),
                      reply_whole(ballot, "odds"));

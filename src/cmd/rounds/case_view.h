@@ -23,5 +23,7 @@ const char *case_view_voter(const json_t *ballot, char buffer[CASE_VIEW_PLACE_BY
 void case_view_print_jury(const json_t *jury);
 /* For each jury, what every member has answered, missed and contradicted. */
 void case_view_print_jurors(const json_t *juries);
+/* One line. */
+void case_view_print_ballot(const json_t *ballot);
 
 #endif

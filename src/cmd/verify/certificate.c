@@ -14,7 +14,16 @@
 #include "cmd/verify/table_view.h"
 #include "subject/subject.h"
 
-enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC, OPTION_FIRST_EPOCH, OPTION_AT, OPTION_AFTER, OPTION_LIMIT };
+enum {
+    OPTION_OUTPUT,
+    OPTION_FAMILY,
+    OPTION_TOPIC,
+    OPTION_FIRST_EPOCH,
+    OPTION_AT,
+    OPTION_AFTER,
+    OPTION_LIMIT,
+    OPTION_BALLOTS
+};
 
 /* What a member puts into one table. */
 enum { CERTIFICATE_ROWS_MAX = 1000000 };
@@ -27,6 +36,7 @@ static const struct option_spec options[] = {
     {"at", "TIME", "in a series: the round that has this time, or was this long ago (default: the latest)", 0},
     {"after", "AGE|POSITION", "in a calibrated jury: one table of all cases since then, like 1d; 0 is the start", 0},
     {"limit", "N", "with --after: only the first N cases (default and most: 1000000)", 0},
+    {"ballots", NULL, "in a calibrated jury: a table that also has each member's ballots", 0},
     {0},
 };
 
@@ -43,6 +53,10 @@ struct certificate_target {
     uint8_t scratch[CERTIFICATE_BYTES_MAX];
 };
 
+static bool certificate_wants_table(const struct invocation *invocation) {
+    return option_given(invocation, OPTION_AFTER) || option_given(invocation, OPTION_BALLOTS);
+}
+
 static int certificate_aim_at_topic(const struct invocation *invocation, struct certificate_target *target) {
     target->kind = "topic";
     target->name = option_text(invocation, OPTION_TOPIC, "");
@@ -50,7 +64,7 @@ static int certificate_aim_at_topic(const struct invocation *invocation, struct 
     if (code != COMMAND_DONE) return code;
     if (invocation->arguments_count == 1) {
         (void)snprintf(target->path, sizeof target->path, "/v1/topics/%s/certificate", target->name);
-        if (option_given(invocation, OPTION_AFTER))
+        if (certificate_wants_table(invocation))
             code = round_path_of_cases(invocation, target->name, "table", OPTION_AFTER, target->path);
         return code == COMMAND_DONE ? options_check_member(invocation) : code;
     }
@@ -65,9 +79,10 @@ static int certificate_aim(const struct invocation *invocation, struct certifica
     char escaped[FAMILY_PATH_BYTES];
     const char *family = option_text(invocation, OPTION_FAMILY, NULL);
     bool has_topic = option_given(invocation, OPTION_TOPIC);
-    if (option_given(invocation, OPTION_AFTER) && (!has_topic || invocation->arguments_count > 1))
-        return command_misuse(invocation, "--after needs --topic NAME, and takes no SUBJECT");
-    if (option_given(invocation, OPTION_LIMIT) && !option_given(invocation, OPTION_AFTER))
+    if (certificate_wants_table(invocation) && (!has_topic || invocation->arguments_count > 1))
+        return command_misuse(invocation, "--%s needs --topic NAME, and takes no SUBJECT",
+                              option_given(invocation, OPTION_AFTER) ? "after" : "ballots");
+    if (option_given(invocation, OPTION_LIMIT) && !certificate_wants_table(invocation))
         return command_misuse(invocation, "--limit needs --after AGE|POSITION");
     if ((family != NULL) == (has_topic || invocation->arguments_count > 1))
         return command_misuse(invocation, "give either a question or --family NAME or --topic NAME");
@@ -96,6 +111,9 @@ static int certificate_shorten(const struct invocation *invocation, struct certi
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_LIMIT, 1, CERTIFICATE_ROWS_MAX, 0, &limit);
     certificate_add_number(target, "first_epoch", epoch);
     certificate_add_number(target, "limit", limit);
+    size_t at = strlen(target->path);
+    if (option_given(invocation, OPTION_BALLOTS))
+        (void)snprintf(target->path + at, sizeof target->path - at, "&ballots=true");
     return code;
 }
 
@@ -106,8 +124,9 @@ static int certificate_look(const struct invocation *invocation, struct certific
     bool has_belief = certificate_read(file, target->scratch, sizeof target->scratch, &target->parts) == STATUS_OK &&
                       record_belief_read(target->parts.belief, &kind, &target->belief) == STATUS_OK;
     if (!has_belief) memset(&target->belief, 0, sizeof target->belief);
-    if (option_given(invocation, OPTION_AFTER) &&
-        verify_table(&target->parts, &target->belief, &target->table) != STATUS_OK)
+    if (certificate_wants_table(invocation) &&
+        (verify_table(&target->parts, &target->belief, &target->table) != STATUS_OK ||
+         target->table.has_ballots != option_given(invocation, OPTION_BALLOTS)))
         return command_refuse(invocation, status_name(STATUS_BAD_FORMAT),
                               "the member's answer is not a whole table, so nothing was written");
     if (target->subject.bytes == 0 || !record_belief_is_case(&target->belief)) return COMMAND_DONE;
@@ -159,7 +178,7 @@ static void certificate_report(const struct invocation *invocation, const struct
         (void)printf("; check it with: credimus verify %s --genesis %s%s" GENESIS_FILE "%s%s%s", output, directory,
                      directory[0] != '\0' ? "/" : "", has_topic ? " --topic " : "", has_topic ? target->name : "",
                      strstr(reply->text, "\nfirst-epoch ") != NULL ? " --roster FILE" : "");
-        if (option_given(invocation, OPTION_AFTER)) certificate_print_range(&target->table, rest);
+        if (certificate_wants_table(invocation)) certificate_print_range(&target->table, rest);
         (void)putchar('\n');
         return;
     }
@@ -168,7 +187,7 @@ static void certificate_report(const struct invocation *invocation, const struct
         MUST(json_object_update_new(json,
                                     json_pack("{s:s, s:b}", "subject", target->subject.text, "absent", is_absent)));
     if (about.bytes > 0) MUST(json_object_set_new(json, "subject", shown_string(about)));
-    if (option_given(invocation, OPTION_AFTER)) {
+    if (certificate_wants_table(invocation)) {
         MUST(json_object_update_new(json, table_view_range(&target->table)));
         MUST(json_object_set_new(json, "more", json_boolean(rest > 0)));
     }
@@ -183,7 +202,7 @@ static int certificate_save(const struct invocation *invocation, struct client *
     if (code != COMMAND_DONE) return code;
     const struct slice file = slice_of(reply.text, reply.bytes);
     code = certificate_look(invocation, target, file);
-    if (code == COMMAND_DONE && option_given(invocation, OPTION_AFTER))
+    if (code == COMMAND_DONE && certificate_wants_table(invocation))
         code = certificate_count_rest(client, target, &rest);
     if (code == COMMAND_DONE) code = output_write(invocation, option_text(invocation, OPTION_OUTPUT, ""), file);
     if (code == COMMAND_DONE) certificate_report(invocation, target, client_config(client)->directory, &reply, rest);

@@ -356,19 +356,31 @@ static void shown_print_trimmed(const struct verify_result *result) {
     signers_print(result);
 }
 
-/* Only a verdict from the log has them. In an earlier epoch than the signers', a place may have been somebody else's. */
+json_t *shown_ballot(const struct record_belief *verdict, const struct docket_ballot *ballot, struct slice name) {
+    return json_pack("{s:i, s:o, s:o, s:I}", "member", (int)ballot->member, "name", shown_string(name), "vote",
+                     ballot->vote >= 0 ? shown_string(verdict->hypotheses[ballot->vote]) : json_null(), "odds",
+                     (json_int_t)ballot->odds);
+}
+
+/* In an earlier epoch than the signers', a place may have been somebody else's. */
+static struct slice shown_voter(const struct verify_result *result, const struct roll_call *call, uint32_t place) {
+    for (uint32_t i = 0; i < call->count; i++)
+        if (call->jurors[i].ballot.member == place) return call->jurors[i].name;
+    bool is_known = result->belief.verdict_height > result->roster.height && roster_has(&result->roster, place);
+    return slice_of_text(is_known ? result->roster.names[place] : "");
+}
+
+/* Only a verdict from the log has them. */
 static json_t *shown_ballots(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
     struct docket_entry entry;
     if (docket_entry_of(belief, &entry) != STATUS_OK) return json_null();
+    struct roll_call call = {.count = 0};
+    if (result->jurors.bytes > 0) MUST(roll_read(result->jurors, slice_of(NULL, 0), &call));
     json_t *ballots = json_array();
-    for (const struct docket_ballot *ballot = entry.ballots; ballot < entry.ballots + entry.ballots_count; ballot++) {
-        bool is_known = belief->verdict_height > result->roster.height && roster_has(&result->roster, ballot->member);
-        json_t *vote = ballot->vote >= 0 ? shown_string(belief->hypotheses[ballot->vote]) : json_null();
-        MUST(json_array_append_new(ballots, json_pack("{s:i, s:s?, s:o, s:I}", "member", (int)ballot->member, "name",
-                                                      is_known ? result->roster.names[ballot->member] : NULL, "vote",
-                                                      vote, "odds", (json_int_t)ballot->odds)));
-    }
+    for (const struct docket_ballot *ballot = entry.ballots; ballot < entry.ballots + entry.ballots_count; ballot++)
+        MUST(
+            json_array_append_new(ballots, shown_ballot(belief, ballot, shown_voter(result, &call, ballot->member))));
     return ballots;
 }
 
@@ -399,6 +411,8 @@ static void shown_print_case(const struct verify_result *result) {
         (void)printf(": %s", shown_text(belief->hypotheses[belief->top], text, sizeof text));
     (void)putchar('\n');
     case_view_print(json);
+    if (belief->is_closed)
+        (void)printf("  sealed at %s\n", rfc3339_put(belief->verdict_time_us, RFC3339_SECONDS, text));
     json_decref(json);
     shown_print_claim(result);
     signers_print(result);

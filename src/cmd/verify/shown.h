@@ -18,5 +18,7 @@ json_t *shown_strings(const struct slice *texts, uint32_t count);
 double shown_probability(const struct record_belief *belief);
 /* Anything but a table. */
 void shown_print(const struct verify_result *result, bool is_json);
+/* As the API has it. An empty name is null. */
+json_t *shown_ballot(const struct record_belief *verdict, const struct docket_ballot *ballot, struct slice name);
 
 #endif

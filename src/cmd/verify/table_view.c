@@ -4,7 +4,9 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "belief/promise_words.h"
+#include "cmd/rounds/case_view.h"
 #include "cmd/terminal/output.h"
 #include "cmd/verify/shown.h"
 #include "cmd/verify/signers.h"
@@ -30,6 +32,25 @@ json_t *table_view_range(const struct verified_table *table) {
                      "decided", (json_int_t)table->decided);
 }
 
+/* Liars can choose which cases get a quorum, so the rows alone may be wrong far more often than the bound says. */
+static void table_view_print_count(FILE *out, const struct verified_table *table) {
+    const uint64_t missing = table->pending + table->lapsed;
+    if (!table->is_counted)
+        (void)fputs(
+            "  The bound also counts cases that lack a quorum, and so a row. Check that yours are all here.\n", out);
+    else if (missing == 0)
+        (void)fputs("  Every case that has begun has a row.\n", out);
+    else
+        (void)fprintf(out,
+                      "  %" PRIu64 " %s no row: %" PRIu64 " still open, %" PRIu64 " lapsed.\n"
+                      "  The bound counts those too, so the rows alone may be wrong more often.\n",
+                      missing, missing == 1 ? "case has begun and has" : "cases have begun and have", table->pending,
+                      table->lapsed);
+    if (table->sealed_later > 0)
+        (void)fprintf(out, "  %" PRIu64 " more %s sealed after this table's end.\n", table->sealed_later,
+                      table->sealed_later == 1 ? "was" : "were");
+}
+
 static void table_view_print_summary(FILE *out, const struct verify_result *result) {
     const struct verified_table *table = &result->table;
     char first[RFC3339_BYTES], last[RFC3339_BYTES], sentence[PROMISE_SENTENCE_BYTES];
@@ -40,11 +61,24 @@ static void table_view_print_summary(FILE *out, const struct verify_result *resu
         (void)fprintf(out, "\n  sealed from %s to %s",
                       rfc3339_put(table->first_time_s * 1000000, RFC3339_SECONDS, first),
                       rfc3339_put(result->belief.verdict_time_us, RFC3339_SECONDS, last));
-    (void)fprintf(
-        out,
-        "\n  %s\n  " PROMISE_CASES_ASSUMPTION
-        "\n  The bound also counts cases that lack a quorum, and so a row. Check that yours are all here.\n",
-        promise_of_cases(table->one_in, result->belief.terms.is_by_class, table->heads, sentence));
+    (void)fprintf(out, "\n  %s\n  " PROMISE_CASES_ASSUMPTION "\n",
+                  promise_of_cases(table->one_in, result->belief.terms.is_by_class, table->heads, sentence));
+    table_view_print_count(out, table);
+    if (table->has_ballots && table->calls.uncalled > 0)
+        (void)fprintf(out,
+                      "  It has the members' ballots, except on the first %" PRIu64
+                      " cases, which are from before rules 10.\n",
+                      table->calls.uncalled);
+    else if (table->has_ballots)
+        (void)fputs("  It has the members' ballots.\n", out);
+}
+
+static json_t *table_view_caseload(const struct verified_table *table) {
+    if (!table->is_counted) return json_null();
+    return json_pack("{s:I, s:I, s:I, s:I}", "missing",
+                     (json_int_t)num_min_u64(table->pending + table->lapsed, INT64_MAX), "pending",
+                     (json_int_t)table->pending, "lapsed", (json_int_t)table->lapsed, "sealed_later",
+                     (json_int_t)table->sealed_later);
 }
 
 static json_t *table_view_summary(const struct verify_result *result) {
@@ -56,54 +90,97 @@ static json_t *table_view_summary(const struct verify_result *result) {
                              (int)result->table.one_in, "by_class", last->terms.is_by_class, "members",
                              (int)result->table.heads, "as_of", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
     MUST(json_object_update_new(json, table_view_range(&result->table)));
+    MUST(json_object_set_new(json, "caseload", table_view_caseload(&result->table)));
     signers_add(json, result);
     return json;
 }
 
-static struct case_row table_view_take_row(const struct verify_result *result, struct slice *rest) {
-    struct docket_row row;
-    struct slice text;
-    MUST(certificate_next_case(rest, &text, &row));
-    return (struct case_row){row.subject, row.is_decided ? result->belief.hypotheses[row.outcome] : slice_of(NULL, 0),
-                             row.odds, row.ballots, .is_checked = false};
-}
+/* Rows. */
 
 struct table_view_rows {
     const struct verify_result *result;
-    struct slice rest;
+    const char *only;
+    struct verified_table rest;
+    /* Of the last one taken. */
+    struct case_row row;
+    uint64_t time_s;
+    struct roll_call call;
 };
+
+static bool table_view_take_row(struct table_view_rows *rows) {
+    struct docket_row row;
+    struct slice text;
+    do {
+        if (rows->rest.rows.bytes == 0) return false;
+        MUST(certificate_next_case(&rows->rest.rows, &text, &row));
+        MUST(roll_next(&rows->rest.calls, &rows->call));
+    } while (rows->only != NULL && !slice_equal(row.subject, slice_of_text(rows->only)));
+    rows->row = (struct case_row){row.subject,
+                                  row.is_decided ? rows->result->belief.hypotheses[row.outcome] : slice_of(NULL, 0),
+                                  row.odds, row.ballots, .is_checked = false};
+    rows->time_s = row.time_s;
+    return true;
+}
+
+bool table_view_has(const struct verify_result *result, const char *subject) {
+    return table_view_take_row(&(struct table_view_rows){.result = result, .only = subject, .rest = result->table});
+}
+
+static json_t *table_view_juror(const struct verify_result *result, const struct roll_juror *juror) {
+    json_t *json = shown_ballot(&result->belief, &juror->ballot, juror->name);
+    MUST(json_object_set_new(json, "cast", json_boolean(juror->ballot.vote != ROLL_NO_BALLOT)));
+    MUST(json_object_set_new(json, "proof", json_boolean(juror->is_guilty)));
+    return json;
+}
 
 static json_t *table_view_next_object(void *context) {
     struct table_view_rows *rows = context;
-    if (rows->rest.bytes == 0) return NULL;
-    const struct case_row row = table_view_take_row(rows->result, &rows->rest);
-    json_t *one = json_pack("{s:o, s:s, s:o, s:I, s:i}", "subject", shown_string(row.subject), "status",
+    if (!table_view_take_row(rows)) return NULL;
+    const struct case_row row = rows->row;
+    json_t *jurors = rows->call.count > 0 ? json_array() : NULL;
+    for (uint32_t i = 0; i < rows->call.count; i++)
+        MUST(json_array_append_new(jurors, table_view_juror(rows->result, &rows->call.jurors[i])));
+    json_t *one = json_pack("{s:o, s:s, s:o, s:I, s:i, s:o*}", "subject", shown_string(row.subject), "status",
                             row.outcome.bytes > 0 ? "decided" : "undecided", "outcome", shown_string(row.outcome),
-                            "one_in", (json_int_t)row.one_in, "ballots", (int)row.ballots);
+                            "one_in", (json_int_t)row.one_in, "ballots", (int)row.ballots, "jurors", jurors);
     CHECK(one != NULL);
     return one;
 }
 
-void table_view_print(const struct verify_result *result, bool is_json) {
+static void table_view_print_case(const struct table_view_rows *rows) {
+    char text[SUBJECT_BYTES_MAX + 1], time[RFC3339_BYTES];
+    (void)printf("\n%s\n  %s", shown_text(rows->row.subject, text, sizeof text),
+                 rows->row.outcome.bytes > 0 ? "decided: " : "undecided");
+    if (rows->row.outcome.bytes > 0) (void)fputs(shown_text(rows->row.outcome, text, sizeof text), stdout);
+    (void)printf("\n  sealed at %s, with odds of %" PRIu32 "\n",
+                 rfc3339_put(rows->time_s * 1000000, RFC3339_SECONDS, time), rows->row.one_in);
+    for (uint32_t i = 0; i < rows->call.count; i++) {
+        json_t *juror = table_view_juror(rows->result, &rows->call.jurors[i]);
+        case_view_print_ballot(juror);
+        json_decref(juror);
+    }
+}
+
+void table_view_print(const struct verify_result *result, const char *only, bool is_json) {
+    struct table_view_rows rows = {.result = result, .only = only, .rest = result->table};
     if (is_json) {
-        struct table_view_rows rows = {result, result->table.rows};
         command_print_long_json(table_view_summary(result), "cases", table_view_next_object, &rows);
         return;
     }
     table_view_print_summary(stdout, result);
     signers_print(result);
-    (void)puts("  --format csv prints its rows");
+    if (only == NULL) (void)puts("  --format csv prints its rows");
+    while (only != NULL && table_view_take_row(&rows)) table_view_print_case(&rows);
 }
 
-int table_view_write(const struct invocation *invocation, const struct verify_result *result, const char *path) {
+int table_view_write(const struct invocation *invocation, const struct verify_result *result, const char *only,
+                     const char *path) {
+    struct table_view_rows rows = {.result = result, .only = only, .rest = result->table};
     char *text = NULL;
     size_t bytes = 0;
     FILE *out = path != NULL ? stream_open(&text, &bytes) : stdout;
     case_table_put_header(out);
-    for (struct slice rest = result->table.rows; rest.bytes > 0;) {
-        const struct case_row row = table_view_take_row(result, &rest);
-        case_table_put(out, &row);
-    }
+    while (table_view_take_row(&rows)) case_table_put(out, &rows.row);
     /* main says why standard output failed. */
     int code = fflush(out) == 0 && ferror(out) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
     if (path != NULL) {

@@ -12,10 +12,13 @@
 void table_view_print_range(FILE *out, const struct verified_table *table);
 json_t *table_view_range(const struct verified_table *table);
 
-/* The text has no rows, and the JSON has them all. */
-void table_view_print(const struct verify_result *result, bool is_json);
+bool table_view_has(const struct verify_result *result, const char *subject);
+
+/* In the next two, `only` is the subject of the one case to show, or NULL. Then the text has no rows, and the JSON has them all. */
+void table_view_print(const struct verify_result *result, const char *only, bool is_json);
 /* Writes CSV to standard output, or replaces the file at `path`. Returns COMMAND_DONE, or prints the error and returns the exit
  * status. */
-int table_view_write(const struct invocation *invocation, const struct verify_result *result, const char *path);
+int table_view_write(const struct invocation *invocation, const struct verify_result *result, const char *only,
+                     const char *path);
 
 #endif

@@ -86,6 +86,7 @@ int trusting_recall(const struct invocation *invocation, const char *path, struc
     struct config_detail detail;
     uint8_t *data = NULL;
     size_t bytes = 0;
+    trusting->given = trusting->trust.newest;
     enum status status = path != NULL ? trusting_read(path, &data, &bytes, &detail) : STATUS_NOT_FOUND;
     if (status == STATUS_OK)
         status = trusting_take(invocation, path, slice_of(data, bytes), &trusting->trust, &detail);

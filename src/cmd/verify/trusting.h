@@ -13,6 +13,7 @@
 struct trusting {
     struct genesis genesis;
     struct pinned pinned; /* from which certificates are verified */
+    struct roster given;  /* the newest members that the user names, without what is remembered */
     struct trust trust;
     bool is_trust_file;
 };

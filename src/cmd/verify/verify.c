@@ -50,6 +50,7 @@ enum {
     OPTION_SUBJECT,
     OPTION_ABSENT,
     OPTION_AFTER,
+    OPTION_CASE,
     OPTION_FORMAT,
     OPTION_OUTPUT,
 };
@@ -82,6 +83,7 @@ static const struct option_spec options[] = {
     {"absent", "SUBJECT",
      "require proof that the topic has no verdict on this subject, and no cover (default: " TOPIC_THREATS ")", 0},
     {"after", "POSITION", "require a table that goes on from this position, without a gap", 0},
+    {"case", "SUBJECT", "require a table that has this case, and show no other", 0},
     {"format", LIST_OUTPUT_FORMATS "|csv",
      "require the topic's complete list (default: " TOPIC_THREATS ") or, for csv, a table; and print it", 0},
     {"output", "FILE", "with --format: replace this file instead, and only if all is well", 'o'},
@@ -138,6 +140,8 @@ static void verify_put_claim(const struct verify_result *result, char *ret_text,
                        render_status_name(result->belief.status), id, topic[0] != '\0' ? "the topic " : "no topic",
                        topic, shown_text(result->belief.title, text, sizeof text));
     size_t at = strlen(ret_text);
+    if (result->claim == CLAIM_TABLE)
+        (void)snprintf(ret_text + at, bytes - at, "; --case SUBJECT shows one of its rows");
     if (verify_has_belief(result) && result->subject.bytes > 0 && !slice_equal(result->subject, result->belief.title))
         (void)snprintf(ret_text + at, bytes - at, " (about %s)", shown_text(result->subject, text, sizeof text));
 }
@@ -166,8 +170,11 @@ static void verify_put_bound(const struct verify_result *result, const struct ve
     else if (flaw == BOUND_FEWER_LIARS)
         (void)snprintf(
             ret_text, bytes,
-            "its bound is for a group of %u, which allows for fewer liars than the group of %u that signed it",
-            bound_members(result), roster_heads(&result->roster));
+            "its bound is for a group of %u, which allows for fewer liars than the group of %u that signed it%s",
+            bound_members(result), roster_heads(&result->roster),
+            record_belief_is_case(&result->belief)
+                ? "; if you trust that smaller group too, verify with the trust file of its time"
+                : "");
     else if (flaw == BOUND_OWNED)
         (void)snprintf(
             ret_text, bytes,
@@ -325,6 +332,29 @@ static int verify_write_list(struct verify_case *file) {
     return list_output_write(&file->output, file->result.topic_name, file->result.topic.terms.marking);
 }
 
+/* What is remembered shuts out retired keys, and the certificate has passed that test. But the bound on a case goes by the members that
+ * the user trusts, or a service would stop as soon as it had learned of a newcomer. */
+static enum status verify_judge_as_given(struct verify_case *file, struct slice certificate,
+                                         struct verify_policy policy, enum verify_step *step) {
+    enum verify_step reached;
+    if (policy.pinned == NULL || policy.pinned->epoch <= file->trusting.given.epoch) return STATUS_WRONG_OUTCOME;
+    policy.pinned = &file->trusting.given;
+    enum status status = verify_certificate(certificate, &file->trusting.genesis, &policy, file->scratch,
+                                            sizeof file->scratch, &file->result, &reached);
+    if (reached <= *step) return STATUS_WRONG_OUTCOME;
+    *step = reached;
+    return status;
+}
+
+static int verify_check_case(const struct invocation *invocation, const struct verify_result *result,
+                             const char *subject) {
+    if (subject == NULL || table_view_has(result, subject)) return COMMAND_DONE;
+    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME),
+                         "NOT AS ASKED %s: valid, but it has no case with exactly that subject",
+                         invocation->arguments[0]);
+    return VERIFY_UNEXPECTED;
+}
+
 /* A belief may have its subject as the asker spelled it. An absence counts only for the canonical spelling, because
  * every other one is absent even from a list that has the subject. In a calibrated jury, another spelling is another case. */
 static enum status verify_judge(const struct invocation *invocation, struct verify_case *file,
@@ -336,6 +366,7 @@ static enum status verify_judge(const struct invocation *invocation, struct veri
         policy.subject = slice_of_text(option_text(invocation, OPTION_SUBJECT, ""));
     enum status status = verify_certificate(certificate, &file->trusting.genesis, &policy, file->scratch,
                                             sizeof file->scratch, &file->result, ret_step);
+    if (*ret_step == VERIFY_ONE_IN) return verify_judge_as_given(file, certificate, policy, ret_step);
     if (*ret_step != VERIFY_SAME_SUBJECT || policy.wanted != WANTED_BELIEF) return status;
     policy.subject = slice_of_text(option_text(invocation, OPTION_SUBJECT, ""));
     return verify_certificate(certificate, &file->trusting.genesis, &policy, file->scratch, sizeof file->scratch,
@@ -413,15 +444,20 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     if (code != COMMAND_DONE) return code;
     enum status status = verify_judge(invocation, file, certificate, &step);
     if (status != STATUS_OK) return verify_refuse(invocation, file, certificate, step, status);
+    const char *only = option_text(invocation, OPTION_CASE, NULL);
     code = check_title(invocation, file);
+    if (code == COMMAND_DONE) code = verify_check_case(invocation, &file->result, only);
     if (code == COMMAND_DONE) code = verify_check_future(invocation, &file->result);
     if (code == COMMAND_DONE) code = verify_check_spelling(invocation, &file->result);
     if (code == COMMAND_DONE) code = verify_remember(invocation, file, &history);
     if (code != COMMAND_DONE) return code;
     if (file->policy.wanted == WANTED_LIST) return verify_write_list(file);
     if (option_given(invocation, OPTION_FORMAT))
-        return table_view_write(invocation, &file->result, option_text(invocation, OPTION_OUTPUT, NULL));
-    (file->result.claim == CLAIM_TABLE ? table_view_print : shown_print)(&file->result, invocation->json);
+        return table_view_write(invocation, &file->result, only, option_text(invocation, OPTION_OUTPUT, NULL));
+    if (file->result.claim == CLAIM_TABLE)
+        table_view_print(&file->result, only, invocation->json);
+    else
+        shown_print(&file->result, invocation->json);
     return COMMAND_DONE;
 }
 
@@ -484,6 +520,7 @@ static int verify_take_wanted(const struct invocation *invocation, enum verify_w
         {OPTION_SUBJECT, WANTED_BELIEF},
         {OPTION_MIN_ACCURACY, WANTED_BELIEF},
         {OPTION_AFTER, WANTED_TABLE},
+        {OPTION_CASE, WANTED_TABLE},
     };
     const char *before = NULL;
     *ret_wanted = WANTED_ANY;

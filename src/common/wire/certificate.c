@@ -11,7 +11,13 @@
 
 #define CERTIFICATE_NAME "credimus/certificate/"
 
-enum { CERTIFICATE_PLAIN = 1, CERTIFICATE_TOPICS = 2, CERTIFICATE_COVERS = 3, CERTIFICATE_CASES = 4 };
+enum {
+    CERTIFICATE_PLAIN = 1,
+    CERTIFICATE_TOPICS = 2,
+    CERTIFICATE_COVERS = 3,
+    CERTIFICATE_CASES = 4,
+    CERTIFICATE_BALLOTS = 5
+};
 enum { CERTIFICATE_LATER_BYTES_MAX = 48 * 1024 };
 
 _Static_assert(RECORD_BELIEF_BYTES_MAX + RECORD_TOPIC_BYTES_MAX + MEMBERS_MAX * RECORD_MEMBER_BYTES_MAX +
@@ -55,6 +61,11 @@ void certificate_put_lookup(struct writer *writer, const struct list_lookup *loo
     certificate_put_proof(writer, "neighbour-value", &lookup->proof.value, 1);
 }
 
+void certificate_put_topic(struct writer *writer, const struct claim_tries *tries) {
+    line_put_base64(writer, "topic", tries->topic);
+    certificate_put_path(writer, "topic-branch", &tries->topic_path);
+}
+
 static void certificate_put_claim(struct writer *writer, const struct certificate *certificate) {
     const struct claim_tries *tries = &certificate->tries;
     bool is_leaf = certificate->claim == CLAIM_LEAF || certificate->claim == CLAIM_TABLE;
@@ -67,8 +78,7 @@ static void certificate_put_claim(struct writer *writer, const struct certificat
     }
     if (certificate->claim == CLAIM_SUBJECT) certificate_put_path(writer, "branch", &tries->path);
     if (tries->topic.bytes == 0) return;
-    line_put_base64(writer, "topic", tries->topic);
-    certificate_put_path(writer, "topic-branch", &tries->topic_path);
+    certificate_put_topic(writer, tries);
     if (certificate->claim != CLAIM_ABSENCE) return;
     certificate_put_text(writer, "absent", tries->absent);
     certificate_put_lines(writer, tries->lookups);
@@ -77,7 +87,8 @@ static void certificate_put_claim(struct writer *writer, const struct certificat
 void certificate_put(struct writer *writer, const struct certificate *certificate) {
     CHECK(certificate->members >= 1 && certificate->members <= MEMBERS_MAX && certificate->note.bytes > 0);
     writer_put_text(writer, CERTIFICATE_NAME);
-    writer_put_decimal(writer, certificate->has_cases    ? CERTIFICATE_CASES
+    writer_put_decimal(writer, certificate->has_ballots  ? CERTIFICATE_BALLOTS
+                               : certificate->has_cases  ? CERTIFICATE_CASES
                                : certificate->has_covers ? CERTIFICATE_COVERS
                                : certificate->has_topics ? CERTIFICATE_TOPICS
                                                          : CERTIFICATE_PLAIN);
@@ -94,6 +105,8 @@ void certificate_put(struct writer *writer, const struct certificate *certificat
     certificate_put_lines(writer, certificate->later);
     if (certificate->claim == CLAIM_TABLE) certificate_put_after(writer, &certificate->after);
     certificate_put_lines(writer, certificate->entries);
+    certificate_put_proof(writer, "ballots-hash", &certificate->ballots_hash, certificate->has_ballots);
+    certificate_put_lines(writer, certificate->calls);
     writer_put_u8(writer, '\n');
     certificate_put_lines(writer, certificate->note);
 }
@@ -114,6 +127,8 @@ void certificate_put_case(struct writer *writer, const struct docket_row *row) {
     docket_row_put(writer, row);
     writer_put_u8(writer, '\n');
 }
+
+void certificate_mark_ballots(uint8_t *file) { file[sizeof CERTIFICATE_NAME - 1] = '0' + CERTIFICATE_BALLOTS; }
 
 void certificate_mark_covers(uint8_t *file) { file[sizeof CERTIFICATE_NAME - 1] = '0' + CERTIFICATE_COVERS; }
 
@@ -182,7 +197,7 @@ static enum status certificate_take_optional(struct slice *rest, const char *wor
     return *ret_value > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-static enum status certificate_take_topic(struct slice *rest, struct writer *scratch, struct claim_tries *ret_tries) {
+enum status certificate_take_topic(struct slice *rest, struct writer *scratch, struct claim_tries *ret_tries) {
     TRY(certificate_take_record(rest, "topic", RECORD_TOPIC_BYTES_MAX, scratch, &ret_tries->topic));
     return certificate_take_path(rest, "topic-branch", &ret_tries->topic_path);
 }
@@ -268,7 +283,13 @@ static enum status certificate_take_table(struct slice *rest, struct certificate
     to->claim = CLAIM_TABLE;
     TRY(line_take_decimal(rest, "after", &to->after.number));
     TRY(line_take_hash(rest, "after-hash", &to->after.hash));
-    return certificate_take_entries(rest, "case", &to->entries);
+    TRY(certificate_take_entries(rest, "case", &to->entries));
+    if (!to->has_ballots) return STATUS_OK;
+    TRY(line_take_hash(rest, "ballots-hash", &to->ballots_hash));
+    struct slice all = *rest, line;
+    while (line_next_is(*rest, "ballots") || line_next_is(*rest, "jurors")) TRY(line_take(rest, &line));
+    to->calls = slice_of(all.data, all.bytes - rest->bytes);
+    return STATUS_OK;
 }
 
 /* The parts that only the size of the file limits. */
@@ -279,7 +300,7 @@ static enum status certificate_take_tail(struct slice *rest, struct certificate 
                                &to->handovers_count));
     if (!to->has_topics) return to->handovers_count <= CERTIFICATE_HANDOVERS_MAX ? STATUS_OK : STATUS_TOO_MANY;
     TRY(certificate_take_lines(rest, "later", CERTIFICATE_LATER_BYTES_MAX, to->spare, &to->later, &later_count));
-    if (line_next_is(*rest, "after")) return certificate_take_table(rest, to);
+    if (to->has_ballots || line_next_is(*rest, "after")) return certificate_take_table(rest, to);
     return to->claim == CLAIM_LIST ? certificate_take_entries(rest, "entry", &to->entries) : STATUS_OK;
 }
 
@@ -304,13 +325,14 @@ static uint64_t certificate_version(struct slice bytes) {
     return line_decimal(slice_of(line.data + name, line.bytes - name), &version) == STATUS_OK ? version : 0;
 }
 
-bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_CASES; }
+bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_BALLOTS; }
 
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) {
     uint64_t version = certificate_version(bytes);
-    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_CASES,
-                                      .has_cases = version == CERTIFICATE_CASES,
+    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_BALLOTS,
+                                      .has_cases = version >= CERTIFICATE_CASES,
+                                      .has_ballots = version == CERTIFICATE_BALLOTS,
                                       .has_covers = version == CERTIFICATE_COVERS,
                                       .spare = writer_of(scratch, scratch_bytes)};
     struct slice rest = bytes;
@@ -323,7 +345,8 @@ enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratc
     TRY(certificate_take_parts(&rest, &certificate));
     TRY(line_take(&rest, &line));
     if (line.bytes > 0 || rest.bytes == 0) return STATUS_BAD_FORMAT;
-    if (bytes.bytes - certificate.entries.bytes > CERTIFICATE_BARE_BYTES_MAX) return STATUS_TOO_LARGE;
+    if (bytes.bytes - certificate.entries.bytes - certificate.calls.bytes > CERTIFICATE_BARE_BYTES_MAX)
+        return STATUS_TOO_LARGE;
     certificate.note = rest;
     *ret_certificate = certificate;
     return STATUS_OK;
@@ -335,11 +358,11 @@ enum status certificate_next_handover(const struct certificate *certificate, str
     return certificate_take_record(rest, "handover", HANDOVER_BYTES_MAX, &scratch, ret_handover);
 }
 
-struct slice certificate_own_lookup(const struct certificate *certificate) {
+struct slice certificate_later(const struct certificate *certificate, const char *word) {
     struct writer scratch = certificate->spare;
     struct slice rest = certificate->later, lines = slice_of(NULL, 0);
     if (rest.bytes > 0) MUST(certificate_take_record(&rest, "later", CERTIFICATE_LATER_BYTES_MAX, &scratch, &lines));
-    return lines.bytes > 0 && line_next_is(lines, "found") ? lines : slice_of(NULL, 0);
+    return lines.bytes > 0 && line_next_is(lines, word) ? lines : slice_of(NULL, 0);
 }
 
 enum status certificate_next_entry(struct slice *rest, struct slice *ret_text, struct list_entry *ret_entry) {

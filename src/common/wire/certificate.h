@@ -47,6 +47,13 @@
  *     after <n>                                           the cases before its first
  *     after-hash <hash>
  *     case <row>                                          zero or more
+ *
+ * From rules 10 on, a table's first `later` holds the lines `topic` and `topic-branch` of its jury, and that of a single case from an
+ * earlier epoch holds a line `jurors`. Version 5 is a table that goes on with its roll calls (wire/roll_call.h):
+ *
+ *     ballots-hash <hash>                                 before the first
+ *     jurors <text>                                       before the first, and wherever they change
+ *     ballots <text>                                      one for each
  */
 #ifndef WIRE_CERTIFICATE_H
 #define WIRE_CERTIFICATE_H
@@ -85,9 +92,10 @@ struct list_lookup {
 };
 
 struct certificate {
-    bool has_topics; /* from version 2 on */
-    bool has_covers; /* version 3 */
-    bool has_cases;  /* version 4 */
+    bool has_topics;  /* from version 2 on */
+    bool has_covers;  /* version 3 */
+    bool has_cases;   /* from version 4 on */
+    bool has_ballots; /* version 5 */
     enum claim_kind claim;
     struct slice belief;
     uint64_t index;
@@ -108,6 +116,8 @@ struct certificate {
     struct slice later;
     struct docket_position after; /* of a table */
     struct slice entries;         /* or cases */
+    struct hash ballots_hash;
+    struct slice calls;
     struct slice note;
     /* Set by certificate_read. */
     uint64_t handovers_count;
@@ -129,6 +139,9 @@ void certificate_put_entry(struct writer *writer, const struct list_entry *entry
 void certificate_put_after(struct writer *writer, const struct docket_position *after);
 void certificate_put_case(struct writer *writer, const struct docket_row *row);
 void certificate_put_lookup(struct writer *writer, const struct list_lookup *lookup);
+void certificate_put_topic(struct writer *writer, const struct claim_tries *tries);
+/* Makes a table of version 4 one of version 5. */
+void certificate_mark_ballots(uint8_t *file);
 /* Makes a list of version 2 one of version 3. */
 void certificate_mark_covers(uint8_t *file);
 /* Where the entries belong in a file that certificate_put wrote without them. */
@@ -146,7 +159,10 @@ enum status certificate_next_handover(const struct certificate *certificate, str
 enum status certificate_next_entry(struct slice *rest, struct slice *ret_text, struct list_entry *ret_entry) MUST_USE;
 enum status certificate_next_case(struct slice *rest, struct slice *ret_text, struct docket_row *ret_row) MUST_USE;
 enum status certificate_next_lookup(struct slice *rest, struct list_lookup *ret_lookup) MUST_USE;
-/* The lines for a subject's own entry, valid until the next handover. Empty if there are none. */
-struct slice certificate_own_lookup(const struct certificate *certificate);
+/* The record goes to the end of `scratch`. */
+enum status certificate_take_topic(struct slice *rest, struct writer *scratch,
+                                   struct claim_tries *ret_tries) MUST_USE;
+/* The lines in the first `later`, valid until the next handover. Empty unless they begin with this word. */
+struct slice certificate_later(const struct certificate *certificate, const char *word);
 
 #endif

@@ -37,33 +37,16 @@ void docket_row_put(struct writer *writer, const struct docket_row *row) {
     }
 }
 
-/* Takes what precedes the mark, and the mark. Without one, it takes all. */
-static struct slice docket_take_until(struct slice *rest, uint8_t mark) {
-    struct slice taken = slice_of(rest->data, 0);
-    while (taken.bytes < rest->bytes && rest->data[taken.bytes] != mark) taken.bytes++;
-    size_t skipped = taken.bytes + (taken.bytes < rest->bytes);
-    if (skipped > 0) *rest = slice_of(rest->data + skipped, rest->bytes - skipped);
-    return taken;
-}
-
-static enum status docket_read_count(struct slice text, uint32_t least, uint32_t most, uint32_t *ret_count) {
-    uint64_t count;
-    TRY(line_decimal(text, &count));
-    if (count < least || count > most) return STATUS_BAD_VALUE;
-    *ret_count = (uint32_t)count;
-    return STATUS_OK;
-}
-
 enum status docket_row_read(struct slice line, struct docket_row *ret_row) {
-    struct docket_row row = {.subject = docket_take_until(&line, '\t')};
-    struct slice outcome = docket_take_until(&line, '\t');
+    struct docket_row row = {.subject = line_take_until(&line, '\t')};
+    struct slice outcome = line_take_until(&line, '\t');
     if (!field_text_valid(row.subject, SUBJECT_BYTES_MAX)) return STATUS_BAD_FORMAT;
     row.is_decided = !slice_equal(outcome, slice_of_text("-"));
-    if (row.is_decided) TRY(docket_read_count(outcome, 0, HYPOTHESES_MAX - 1, &row.outcome));
-    TRY(docket_read_count(docket_take_until(&line, '\t'), 0, UINT32_MAX, &row.odds));
-    TRY(docket_read_count(docket_take_until(&line, '\t'), 1, MEMBERS_MAX, &row.ballots));
-    TRY(docket_read_count(docket_take_until(&line, '\t'), row.ballots, MEMBERS_MAX, &row.heads));
-    TRY(docket_read_count(docket_take_until(&line, '\t'), ONE_IN_MIN, ONE_IN_MAX, &row.one_in));
+    if (row.is_decided) TRY(line_count(outcome, 0, HYPOTHESES_MAX - 1, &row.outcome));
+    TRY(line_count(line_take_until(&line, '\t'), 0, UINT32_MAX, &row.odds));
+    TRY(line_count(line_take_until(&line, '\t'), 1, MEMBERS_MAX, &row.ballots));
+    TRY(line_count(line_take_until(&line, '\t'), row.ballots, MEMBERS_MAX, &row.heads));
+    TRY(line_count(line_take_until(&line, '\t'), ONE_IN_MIN, ONE_IN_MAX, &row.one_in));
     TRY(line_decimal(line, &row.time_s));
     if (row.time_s > UINT64_MAX / 1000000 || row.is_decided != (row.odds >= row.one_in)) return STATUS_BAD_VALUE;
     *ret_row = row;
@@ -91,7 +74,7 @@ const char *docket_position_text(const struct docket_position *position, char re
 
 enum status docket_position_number(struct slice text, uint64_t *ret_number) {
     uint8_t check[DOCKET_CHECK_BYTES];
-    struct slice rest = text, number = docket_take_until(&rest, '-');
+    struct slice rest = text, number = line_take_until(&rest, '-');
     if (number.bytes < text.bytes) TRY(bytes_from_hex(rest, check, sizeof check));
     return line_decimal(number, ret_number);
 }
@@ -99,7 +82,7 @@ enum status docket_position_number(struct slice text, uint64_t *ret_number) {
 bool docket_position_is(const struct docket_position *position, struct slice text) {
     char own[DOCKET_POSITION_BYTES];
     struct slice whole = slice_of_text(docket_position_text(position, own)), rest = whole;
-    return slice_equal(text, whole) || slice_equal(text, docket_take_until(&rest, '-'));
+    return slice_equal(text, whole) || slice_equal(text, line_take_until(&rest, '-'));
 }
 
 /* Entries. */

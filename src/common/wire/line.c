@@ -77,3 +77,19 @@ void line_put_base64(struct writer *writer, const char *word, struct slice value
     base64_put(writer, value);
     writer_put_u8(writer, '\n');
 }
+
+struct slice line_take_until(struct slice *rest, uint8_t mark) {
+    struct slice taken = slice_of(rest->data, 0);
+    while (taken.bytes < rest->bytes && rest->data[taken.bytes] != mark) taken.bytes++;
+    size_t skipped = taken.bytes + (taken.bytes < rest->bytes);
+    if (skipped > 0) *rest = slice_of(rest->data + skipped, rest->bytes - skipped);
+    return taken;
+}
+
+enum status line_count(struct slice text, uint32_t least, uint32_t most, uint32_t *ret_count) {
+    uint64_t count;
+    TRY(line_decimal(text, &count));
+    if (count < least || count > most) return STATUS_BAD_VALUE;
+    *ret_count = (uint32_t)count;
+    return STATUS_OK;
+}

@@ -23,6 +23,10 @@ enum status line_take_hash(struct slice *rest, const char *word, struct hash *re
 
 /* A whole text as a decimal number; statuses as above. */
 enum status line_decimal(struct slice text, uint64_t *ret_value) MUST_USE;
+/* The same, and STATUS_BAD_VALUE outside this range. */
+enum status line_count(struct slice text, uint32_t least, uint32_t most, uint32_t *ret_count) MUST_USE;
+/* Takes what precedes the mark, and the mark. Without one, it takes all. */
+struct slice line_take_until(struct slice *rest, uint8_t mark);
 
 /* The matching writers. */
 void line_put_decimal(struct writer *writer, const char *word, uint64_t value);

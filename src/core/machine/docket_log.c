@@ -3,18 +3,39 @@
 #include "base/check.h"
 #include "base/planted_bug.h"
 #include "machine/state.h"
+#include "wire/roll_call.h"
+
+static void docket_log_call_roll(const struct machine *machine, struct docket *docket,
+                                 const struct docket_entry *entry, struct writer *later) {
+    const struct roster *roster = &machine->membership.roster;
+    uint8_t text[ROLL_JURORS_BYTES_MAX];
+    struct writer jurors = writer_of(text, sizeof text);
+    struct roll_seal seal = {.before = docket->called};
+    for (uint32_t m = 0; m < roster->members; m++) {
+        struct standing_member standing;
+        if (machine_weight(machine, m) > 0 || !roster_has(roster, m)) continue;
+        machine_standing(machine, m, &standing);
+        if (standing.proof != 0) (void)member_set_add(&seal.guilty, m);
+    }
+    roll_put_jurors(&jurors, roster, &seal.guilty);
+    sha256_of(writer_slice(&jurors), &seal.jurors);
+    roll_seal_put(later, &seal);
+    docket->called = roll_hash_after(&seal, entry);
+}
 
 uint64_t docket_log_append(struct machine *machine, struct docket *docket, struct docket_entry *entry,
                            struct record_belief *verdict, const struct machine_ports *ports) {
-    uint8_t bytes[DOCKET_ENTRY_BYTES_MAX];
+    const bool has_call = machine->setting.rules >= RULES_BALLOTS;
+    uint8_t bytes[LATER_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     entry->before = docket->sealed;
     entry->decided = docket->decided;
     entry->previous_leaf = docket_leaf(docket, docket->sealed.number);
     entry->skip_leaf = docket_leaf(docket, docket_skip(docket->sealed.number + 1));
     docket_entry_put(&writer, entry);
+    if (has_call) docket_log_call_roll(machine, docket, entry, &writer);
     CHECK(writer_status(&writer) == STATUS_OK);
-    verdict->later = (struct later_fields){1, writer_slice(&writer)};
+    verdict->later = (struct later_fields){has_call ? 2 : 1, writer_slice(&writer)};
     uint64_t leaf = machine_append_verdict(machine, verdict, ports);
     verdict->later = (struct later_fields){0};
     if (PLANTED_BUG(DOCKET_SKIPS_UNDECIDED) && verdict->status != QUESTION_DECIDED) return leaf;
@@ -23,12 +44,13 @@ uint64_t docket_log_append(struct machine *machine, struct docket *docket, struc
     return leaf;
 }
 
-OUTLET_COVERS(struct docket, 48 + 8 * 64);
+OUTLET_COVERS(struct docket, 80 + 8 * 64);
 
-void docket_log_save(const struct docket *docket, struct outlet *outlet) {
+void docket_log_save(const struct machine *machine, const struct docket *docket, struct outlet *outlet) {
     outlet_put_u64(outlet, docket->sealed.number);
     outlet_put_hash(outlet, &docket->sealed.hash);
     outlet_put_u64(outlet, docket->decided);
+    if (machine->setting.rules >= RULES_BALLOTS) outlet_put_hash(outlet, &docket->called);
     outlet_put_u64s(outlet, docket->leaves, docket_leaves_count(docket->sealed.number));
 }
 
@@ -36,6 +58,7 @@ enum status docket_log_load(const struct machine *machine, struct docket *docket
     TRY(reader_u64_to(reader, INT64_MAX, &docket->sealed.number));
     TRY(reader_hash(reader, &docket->sealed.hash));
     TRY(reader_u64_to(reader, docket->sealed.number, &docket->decided));
+    if (machine->setting.rules >= RULES_BALLOTS) TRY(reader_hash(reader, &docket->called));
     TRY(reader_u64s(reader, machine->log.count, docket->leaves, docket_leaves_count(docket->sealed.number)));
     return STATUS_OK;
 }

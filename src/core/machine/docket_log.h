@@ -9,7 +9,7 @@
 uint64_t docket_log_append(struct machine *machine, struct docket *docket, struct docket_entry *entry,
                            struct record_belief *verdict, const struct machine_ports *ports);
 
-void docket_log_save(const struct docket *docket, struct outlet *outlet);
+void docket_log_save(const struct machine *machine, const struct docket *docket, struct outlet *outlet);
 enum status docket_log_load(const struct machine *machine, struct docket *docket, struct reader *reader) MUST_USE;
 
 #endif

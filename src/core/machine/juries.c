@@ -177,7 +177,7 @@ void juries_save(const struct machine *machine, struct outlet *outlet) {
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
         const struct docket *docket = &machine->topics.slots[slot].docket;
         if (!juries_have_slot(machine, slot)) continue;
-        docket_log_save(docket, outlet);
+        docket_log_save(machine, docket, outlet);
         for (uint32_t m = 0; m < machine->topics.members; m++) juror_save(juries_juror(machine, slot, m), outlet);
         if (!juries_have_caseload(machine, slot)) continue;
         const struct caseload *load = &machine->topics.slots[slot].shown.record.caseload;

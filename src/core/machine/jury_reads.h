@@ -10,6 +10,7 @@
 struct docket {
     struct docket_position sealed;
     uint64_t decided;
+    struct hash called; /* the running hash of its roll calls (wire/roll_call.h) */
     /* Of the cases that docket_skip leads through from the newest, oldest first: one for each bit in its number. */
     uint64_t leaves[64];
 };

@@ -10,6 +10,7 @@
 #include "machine/topic_reads.h"
 #include "wire/handover_file.h"
 #include "wire/line.h"
+#include "wire/roll_call.h"
 
 /* Appends a copy. Overflow is checked once, at the end. */
 static struct slice certificate_piece(struct writer *pieces, struct slice bytes) {
@@ -69,23 +70,28 @@ static enum status add_members(const struct replica *replica, const struct roste
     return hash_equal(&hash, &state.members) ? STATUS_OK : STATUS_NOT_FINAL;
 }
 
+static void certificate_add_later(struct writer *pieces, struct slice lines, struct certificate *certificate) {
+    size_t at = pieces->bytes;
+    if (lines.bytes > 0) line_put_base64(pieces, "later", lines);
+    certificate->later = slice_of(pieces->data + at, pieces->bytes - at);
+}
+
 static enum status add_belief(const struct certificate_log *log, struct writer *pieces,
                               const struct certificate_capture *capture, uint64_t leaf,
                               const struct checkpoint *checkpoint, struct certificate *certificate) {
-    if (capture == NULL) {
+    if (capture != NULL && capture->height != checkpoint->height) return STATUS_NOT_FINAL;
+    if (capture != NULL) certificate_add_later(pieces, capture->later, certificate);
+    if (capture == NULL || capture->claim == CLAIM_TABLE) {
+        if (capture != NULL) leaf = capture->leaf;
         if (leaf >= checkpoint->size) return STATUS_NOT_FINAL;
         certificate->index = leaf;
         return certificate_add_leaf(log, pieces, leaf, checkpoint->size, &certificate->belief, certificate->proof,
                                     &certificate->proof_count);
     }
-    if (capture->height != checkpoint->height) return STATUS_NOT_FINAL;
     certificate->belief = certificate_piece(pieces, slice_of(capture->record, capture->bytes));
     certificate->claim = capture->claim;
     certificate->tries = capture->tries;
     certificate->has_covers = capture->has_covers;
-    size_t at = pieces->bytes;
-    if (capture->own_lookup.bytes > 0) line_put_base64(pieces, "later", capture->own_lookup);
-    certificate->later = slice_of(pieces->data + at, pieces->bytes - at);
     certificate->index = capture->question;
     certificate->questions = capture->questions;
     certificate->proof_count = capture->proof_count;
@@ -148,7 +154,7 @@ static enum status capture_subject(const struct machine *machine, uint64_t index
     c->bytes = writer.bytes;
     TRY(capture_topic(machine, name.topic, c, &topic));
     if (topic.witnesses > 0 && capture_lookup(&list, name.text, &entry) == STATUS_OK)
-        c->own_lookup = writer_slice(&list.lines);
+        c->later = writer_slice(&list.lines);
     return STATUS_OK;
 }
 
@@ -196,6 +202,21 @@ enum status replica_capture_topic(struct replica *replica, const struct item_sub
     return STATUS_OK;
 }
 
+enum status replica_capture_table(struct replica *replica, struct slice topic, uint64_t leaf,
+                                  struct certificate_capture *ret_capture) {
+    struct writer lines = writer_of(ret_capture->lookups, sizeof ret_capture->lookups);
+    struct record_topic record;
+    memset(ret_capture, 0, offsetof(struct certificate_capture, lookups));
+    TRY(capture_topic(replica_machine(replica), topic, ret_capture, &record));
+    if (record.caseload.since_height > 0) certificate_put_topic(&lines, &ret_capture->tries);
+    TRY(writer_status(&lines));
+    ret_capture->claim = CLAIM_TABLE;
+    ret_capture->leaf = leaf;
+    ret_capture->later = writer_slice(&lines);
+    ret_capture->height = machine_height(replica_machine(replica));
+    return STATUS_OK;
+}
+
 /* One for each epoch before the checkpoint's. The newest may still lack signatures. */
 static enum status add_handovers(struct replica *replica, struct writer *pieces, uint64_t first, uint64_t epoch,
                                  struct certificate *certificate) {
@@ -235,10 +256,21 @@ static enum status add_rest(struct replica *replica, const struct certificate_lo
     return writer_status(pieces);
 }
 
-static bool certificate_is_of_case(struct slice record) {
-    struct record_belief belief;
-    enum record_kind kind;
-    return record_belief_read(record, &kind, &belief) == STATUS_OK && record_belief_is_case(&belief);
+/* The signers' names say nothing about the voters of an earlier epoch. */
+static void certificate_add_jurors(struct replica *replica, const struct record_belief *verdict,
+                                   struct writer *pieces, struct certificate *certificate) {
+    uint8_t text[ROLL_JURORS_BYTES_MAX + sizeof "jurors "];
+    struct writer line = writer_of(text, sizeof text);
+    struct roll_seal seal;
+    struct roster roster;
+    if (verdict->verdict_height > replica_certified_roster(replica)->height ||
+        roll_seal_of(verdict, &seal) != STATUS_OK ||
+        replica_roster_of_height(replica, verdict->verdict_height, &roster) != STATUS_OK)
+        return;
+    writer_put_text(&line, "jurors ");
+    roll_put_jurors(&line, &roster, &seal.guilty);
+    writer_put_u8(&line, '\n');
+    certificate_add_later(pieces, writer_slice(&line), certificate);
 }
 
 enum status replica_certificate(struct replica *replica, const struct certificate_log *log,
@@ -253,7 +285,12 @@ enum status replica_certificate(struct replica *replica, const struct certificat
     if (roster == NULL) return STATUS_NOT_FINAL;
     TRY(add_belief(log, pieces, capture, leaf, &checkpoint, &certificate));
     TRY(add_rest(replica, log, &checkpoint, signatures, count, pieces, &certificate));
-    certificate.has_cases = certificate_is_of_case(certificate.belief);
+    struct record_belief belief;
+    enum record_kind kind;
+    certificate.has_cases =
+        record_belief_read(certificate.belief, &kind, &belief) == STATUS_OK && record_belief_is_case(&belief);
+    if (certificate.has_cases && capture == NULL) certificate_add_jurors(replica, &belief, pieces, &certificate);
+    TRY(writer_status(pieces));
     certificate_put(ret_file, &certificate);
     return writer_status(ret_file);
 }

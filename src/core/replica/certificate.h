@@ -29,6 +29,7 @@ struct certificate_capture {
     uint64_t question; /* of CLAIM_LEAF, by order of creation */
     uint64_t height;   /* 0: nothing captured */
     uint64_t questions;
+    uint64_t leaf; /* of a table's last verdict */
     uint32_t proof_count;
     struct hash proof[MERKLE_PROOF_MAX];
     size_t bytes;
@@ -36,8 +37,8 @@ struct certificate_capture {
     struct claim_tries tries;
     uint8_t topic[RECORD_TOPIC_BYTES_MAX];
     uint8_t absent[SUBJECT_BYTES_MAX];
-    bool has_covers;                            /* it needs version 3 */
-    struct slice own_lookup;                    /* the lines for a subject's entry; empty: none */
+    bool has_covers;    /* it needs version 3 */
+    struct slice later; /* the lines for a subject's entry, or for a table's jury; empty: none */
     uint8_t lookups[CAPTURE_LOOKUPS_BYTES_MAX]; /* last, and touched only as far as it is used */
 };
 
@@ -49,6 +50,9 @@ enum status replica_capture(struct replica *replica, uint64_t question,
  * STATUS_CONFLICT if another entry covers it. An empty subject stands for the whole list, whose entries the caller adds to the
  * file (certificate_entries_offset). */
 enum status replica_capture_topic(struct replica *replica, const struct item_subject *name,
+                                  struct certificate_capture *ret_capture) MUST_USE;
+/* As above, for the verdict at `leaf` and its jury's count of cases. The caller adds the rows, as a list's entries. */
+enum status replica_capture_table(struct replica *replica, struct slice topic, uint64_t leaf,
                                   struct certificate_capture *ret_capture) MUST_USE;
 
 /* Builds a file from the newest certificate, for `capture` or, if that is NULL, for the verdict at `leaf`. `pieces`

@@ -157,6 +157,21 @@ enum status replica_roster_at(struct replica *r, uint64_t epoch, struct roster *
     return roster_read(r->handover.roster, ret_roster);
 }
 
+enum status replica_roster_of_height(struct replica *r, uint64_t height, struct roster *ret_roster) {
+    uint64_t epoch = 0;
+    *ret_roster = *machine_roster(replica_machine(r));
+    if (height > ret_roster->height) return STATUS_OK;
+    for (uint64_t later = ret_roster->epoch; epoch + 1 < later;) {
+        const uint64_t middle = epoch + (later - epoch) / 2;
+        struct slice bytes;
+        TRY(replica_handover(r, middle - 1, &bytes));
+        TRY(handover_read(bytes, &r->handover));
+        *(r->handover.checkpoint.height < height ? &epoch : &later) = middle;
+    }
+    TRY(replica_roster_at(r, epoch, ret_roster));
+    return height > ret_roster->height ? STATUS_OK : STATUS_NOT_FOUND;
+}
+
 enum status replica_roster_before(struct replica *r, struct roster *ret_roster) {
     struct slice bytes, none;
     uint64_t before = r->roster.epoch - 1;

@@ -24,24 +24,13 @@ void jury_put_case(struct text *text, const struct record_belief *belief) {
 
 /* Ballots. */
 
-/* Without the topic, only the present epoch is sure to have had today's members. */
-static bool jury_is_same_holder(const struct machine *machine, const struct record_belief *belief, uint32_t member) {
-    struct machine_topic topic;
-    if (!belief->is_closed || belief->verdict_height > machine_roster(machine)->height) return true;
-    return machine_find_topic(machine, belief->topic, &topic) == STATUS_OK &&
-           machine_juror(machine, belief->topic, member)->since_height <= belief->verdict_height;
-}
-
-void jury_put_ballots(struct text *text, const struct machine *machine, const struct record_belief *belief,
+void jury_put_ballots(struct text *text, const struct roster *roster, const struct record_belief *belief,
                       const struct docket_entry *entry) {
-    static const struct roster nobody;
     text_put_text(text, ", \"ballots\": [");
     for (uint32_t i = 0; i < entry->ballots_count; i++) {
         const struct docket_ballot *ballot = &entry->ballots[i];
         if (i > 0) text_put_text(text, ", ");
-        render_open_member(text,
-                           jury_is_same_holder(machine, belief, ballot->member) ? machine_roster(machine) : &nobody,
-                           ballot->member);
+        render_open_member(text, roster, ballot->member);
         round_put_vote(text, belief, ballot->vote);
         text_format(text, ", \"odds\": %" PRIu32 "}", ballot->odds);
     }
@@ -56,7 +45,7 @@ void jury_put_open_ballots(struct text *text, const struct machine *machine, con
         machine_round(machine, index, &round))
         for (uint32_t m = member_set_next(&round.heard, 0); m < MEMBERS_MAX; m = member_set_next(&round.heard, m + 1))
             entry.ballots[entry.ballots_count++] = (struct docket_ballot){m, (int32_t)round.values[m], round.odds[m]};
-    jury_put_ballots(text, machine, belief, &entry);
+    jury_put_ballots(text, machine_roster(machine), belief, &entry);
 }
 
 /* Records. */

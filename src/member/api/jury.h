@@ -7,8 +7,8 @@
 
 /* , "jury": {...} for a calibrated jury's case; otherwise nothing. */
 void jury_put_case(struct text *text, const struct record_belief *belief);
-/* , "ballots": [...]. A place that has changed hands since is not given its new holder's name. */
-void jury_put_ballots(struct text *text, const struct machine *machine, const struct record_belief *belief,
+/* , "ballots": [...]. The roster is that of the verdict. */
+void jury_put_ballots(struct text *text, const struct roster *roster, const struct record_belief *belief,
                       const struct docket_entry *entry);
 /* The same for an open case. */
 void jury_put_open_ballots(struct text *text, const struct machine *machine, const struct record_belief *belief);

@@ -113,13 +113,15 @@ struct docket_run {
     const char *position; /* as it was asked for; NULL: none */
     bool has_since;
     uint64_t since_us;
-    bool is_table;
+    bool is_table, has_ballots;
     uint64_t awaited_leaf;
     bool has_range;
     uint64_t lacked, after, certified, sealed, decided; /* counts of cases */
     struct docket_position at, until;                   /* `lines` has those between, newest first */
     uint64_t leaf, last_leaf;                           /* of the cases at these two */
     struct text lines;
+    struct text calls, jurors;       /* their roll calls, likewise; the line that belongs before the oldest */
+    struct hash called, jurors_hash; /* from that one's seal */
     enum status failure;
 };
 

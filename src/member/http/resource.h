@@ -98,7 +98,7 @@ uint64_t verdicts_end(const struct http *http);
 
 /* dockets.c */
 enum { DOCKETS_TABLE_MAX = 1000000 };
-extern const struct argument_kind dockets_after, dockets_since, dockets_limit;
+extern const struct argument_kind dockets_after, dockets_ballots, dockets_since, dockets_limit;
 void dockets_handle_table(struct request *request);
 void dockets_handle_cases(struct request *request);
 void dockets_handle_juries(struct request *request);

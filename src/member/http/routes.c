@@ -112,7 +112,7 @@ const struct route routes[] = {
     /* What can be verified offline. */
     {"GET", "/v1/topics/{topic}/table", ROLE_READ, .handle = dockets_handle_table, .keys = {key_topic}, .is_volatile = true,
         .arguments = {{"after", &dockets_after, NULL}, {"since", &dockets_since, NULL}, {"limit", &dockets_limit, "1000000"},
-                      ROUTE_FIRST_EPOCH}},
+                      {"ballots", &dockets_ballots, "false"}, ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/certificates", ROLE_READ, .handle = certificates_handle_list, .arguments = {ROUTE_PAGED("100")}},
     {"GET", "/v1/certificates/{question}", ROLE_READ, .handle = certificates_handle_question, .keys = {key_question},
         .arguments = {ROUTE_FIRST_EPOCH}},

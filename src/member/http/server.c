@@ -168,6 +168,8 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     bans_free(&request->bans);
     text_free(&request->verdicts.text);
     text_free(&request->docket.lines);
+    text_free(&request->docket.calls);
+    text_free(&request->docket.jurors);
     search_free(request->search);
     share_leave(&request->share);
     ready_release(request->ready);

@@ -75,6 +75,8 @@ static enum status certificate_capture_claim(struct node *node, const struct htt
         TRY(machine_find_question(machine, &claim->question, &index));
         return replica_capture(node->replica, index, ret_capture);
     }
+    if (claim->last_leaf > 0)
+        return replica_capture_table(node->replica, claim->name.topic, claim->last_leaf, ret_capture);
     if (claim->name.text.bytes == 0) TRY(list_copies_get(&node->lists, machine, claim->name.topic, ret_list));
     return replica_capture_topic(node->replica, &claim->name, ret_capture);
 }
@@ -100,6 +102,7 @@ static struct hash wanted_key(const struct http_claim *claim) {
     sha256_begin(&sha256);
     sha256_add(&sha256, claim->question.bytes, QUESTION_ID_BYTES);
     sha256_add(&sha256, &claim->first_epoch, sizeof claim->first_epoch);
+    sha256_add(&sha256, &claim->last_leaf, sizeof claim->last_leaf);
     sha256_add(&sha256, claim->name.topic.data, claim->name.topic.bytes);
     sha256_add(&sha256, "/", 1);
     sha256_add(&sha256, claim->name.text.data, claim->name.text.bytes);

@@ -38,3 +38,36 @@ int credimus_docket_next(struct credimus_list *rows, struct credimus_case *row) 
     memcpy(row->subject, read.subject.data, read.subject.bytes);
     return 1;
 }
+
+static struct credimus_calls library_calls_of(const struct roll_cursor *cursor) {
+    return (struct credimus_calls){
+        cursor->uncalled, {cursor->rest.data, cursor->rest.bytes}, {cursor->jurors.data, cursor->jurors.bytes}};
+}
+
+struct credimus_account library_account_of(const struct verified_table *table) {
+    return (struct credimus_account){.calls = library_calls_of(&table->calls),
+                                     .pending = table->pending,
+                                     .lapsed = table->lapsed,
+                                     .sealed_later = table->sealed_later,
+                                     .is_counted = table->is_counted,
+                                     .has_ballots = table->has_ballots};
+}
+
+uint32_t credimus_calls_next(struct credimus_calls *calls, struct credimus_juror jurors[CREDIMUS_MEMBERS_MAX]) {
+    struct roll_cursor cursor = {.uncalled = calls->uncalled,
+                                 .rest = slice_of(calls->lines.rest, calls->lines.size),
+                                 .jurors = slice_of(calls->jurors.rest, calls->jurors.size)};
+    struct roll_call call;
+    if (roll_next(&cursor, &call) != STATUS_OK) return 0;
+    *calls = library_calls_of(&cursor);
+    for (uint32_t i = 0; i < call.count; i++) {
+        const struct roll_juror *one = &call.jurors[i];
+        jurors[i] = (struct credimus_juror){.member = one->ballot.member,
+                                            .has_ballot = one->ballot.vote != ROLL_NO_BALLOT,
+                                            .vote = one->ballot.vote >= 0 ? one->ballot.vote : -1,
+                                            .odds = one->ballot.odds,
+                                            .has_proof = one->is_guilty};
+        if (one->name.bytes > 0) memcpy(jurors[i].name, one->name.data, one->name.bytes);
+    }
+    return call.count;
+}

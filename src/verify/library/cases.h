@@ -7,5 +7,6 @@
 
 /* The findings' `jury` and `docket`. Each is all zeros where the claim has none. */
 void library_fill_cases(struct credimus_findings *findings, const struct verify_result *result);
+struct credimus_account library_account_of(const struct verified_table *table);
 
 #endif

@@ -396,6 +396,14 @@ static enum status library_inquire(struct judging *judging, const struct credimu
 int credimus_trust_judge(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
                          const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
                          struct credimus_findings *findings, const char **fault) {
+    struct credimus_account account;
+    return credimus_trust_account(trust, certificate, certificate_size, inquiry, scratch, scratch_size, findings,
+                                  &account, fault);
+}
+
+int credimus_trust_account(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
+                           const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
+                           struct credimus_findings *findings, struct credimus_account *account, const char **fault) {
     const struct slice file = slice_of(certificate, certificate_size);
     struct judging judging = {.genesis = trust->genesis, .answer = CREDIMUS_MISUSE};
     if (library_inquire(&judging, trust, file, inquiry, scratch, scratch_size) != STATUS_OK) {
@@ -407,6 +415,7 @@ int credimus_trust_judge(const struct credimus_trust *trust, const uint8_t *cert
     library_fill_range(&findings->range, &judging.result.belief);
     library_fill_promise(&findings->promise, &judging.result);
     library_fill_cases(findings, &judging.result);
+    *account = library_account_of(&judging.result.table);
     findings->epoch = judging.result.roster.epoch;
     return CREDIMUS_HOLDS;
 }

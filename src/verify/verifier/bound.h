@@ -10,7 +10,7 @@ enum bound_flaw {
     BOUND_NO_VERDICT,
     BOUND_NOT_PROMISED, /* an older mode, a number, or a topic that is not calibrated */
     BOUND_WEAKER,
-    BOUND_FEWER_LIARS, /* it is of a smaller group than has signed */
+    BOUND_FEWER_LIARS, /* it is of a smaller group than has signed, or for a case, than the reader trusts */
     BOUND_OWNED,
     BOUND_INDEPENDENT,
 };

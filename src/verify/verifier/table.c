@@ -1,10 +1,34 @@
 #include "verifier/table.h"
 
+#include "wire/line.h"
+
 static void verify_count_case(struct verified_table *table, const struct docket_row *row) {
     table->decided += row->is_decided;
     if (row->one_in < table->one_in) table->one_in = row->one_in;
     if (row->heads < table->heads) table->heads = row->heads;
     if (row->time_s < table->first_time_s) table->first_time_s = row->time_s;
+}
+
+/* Both hashes end at the last verdict, so roll calls pair with rows from the end. Only a hash of zeros shows that there are no earlier ones. */
+static enum status verify_calls(const struct certificate *certificate, const struct record_belief *last,
+                                const struct docket_entry *entry, uint64_t *uncalled) {
+    static const struct hash start;
+    struct hash running = certificate->ballots_hash, jurors = start;
+    struct roll_seal seal;
+    TRY(roll_seal_of(last, &seal));
+    for (struct roll_cursor cursor = {.rest = certificate->calls}; cursor.rest.bytes > 0; --*uncalled) {
+        const bool has_jurors = line_next_is(cursor.rest, "jurors");
+        struct roll_call call;
+        if (*uncalled == 0) return STATUS_BAD_PROOF;
+        TRY(roll_next(&cursor, &call));
+        for (uint32_t i = 0; i < call.count; i++)
+            if (call.jurors[i].ballot.vote >= (int32_t)last->hypotheses_count) return STATUS_BAD_VALUE;
+        if (has_jurors) sha256_of(cursor.jurors, &jurors);
+        roll_advance(&running, &jurors, cursor.ballots);
+    }
+    const struct hash end = roll_hash_after(&seal, entry);
+    const bool is_whole = *uncalled == 0 || hash_equal(&certificate->ballots_hash, &start);
+    return is_whole && hash_equal(&running, &end) ? STATUS_OK : STATUS_BAD_PROOF;
 }
 
 /* Each hash has one preimage that anybody knows, so the last one vouches for the rows, their number and the first hash. */
@@ -28,6 +52,51 @@ enum status verify_table(const struct certificate *certificate, const struct rec
     }
     if (reached.number != table.until.number || !hash_equal(&reached.hash, &table.until.hash))
         return STATUS_BAD_PROOF;
+    table.has_ballots = certificate->has_ballots;
+    table.calls =
+        (struct roll_cursor){.uncalled = table.until.number - table.after.number, .rest = certificate->calls};
+    if (table.has_ballots) TRY(verify_calls(certificate, last, &entry, &table.calls.uncalled));
     *ret_table = table;
+    return STATUS_OK;
+}
+
+/* A later jury of the same name began to count after this one's last verdict. */
+enum status verify_table_count(const struct certificate *certificate, const struct record_belief *last,
+                               const struct hash *topics, struct verified_table *table) {
+    uint8_t record[RECORD_TOPIC_BYTES_MAX];
+    struct writer scratch = writer_of(record, sizeof record);
+    struct slice lines = certificate_later(certificate, "topic");
+    struct claim_tries tries;
+    struct record_topic topic;
+    if (lines.bytes == 0) return STATUS_OK;
+    TRY(certificate_take_topic(&lines, &scratch, &tries));
+    TRY(record_topic_read(tries.topic, &topic));
+    if (lines.bytes > 0 || !slice_equal(topic.name, last->topic)) return STATUS_CONFLICT;
+    const struct hash key = topic_key_of_text(topic.name);
+    TRY(trie_check_presence(topics, &key, tries.topic, &tries.topic_path));
+    const struct caseload load = topic.caseload;
+    if (load.since_height == 0 || load.since_height > last->verdict_height || load.sealed < table->until.number)
+        return STATUS_OK;
+    table->is_counted = true;
+    table->pending = load.pending;
+    table->lapsed = load.lapsed;
+    table->sealed_later = load.sealed - table->until.number;
+    return STATUS_OK;
+}
+
+enum status verify_jurors(const struct certificate *certificate, const struct record_belief *verdict,
+                          struct slice *ret_jurors) {
+    struct slice lines = certificate_later(certificate, "jurors"), jurors = lines;
+    struct roll_seal seal;
+    struct roll_call call;
+    struct hash hash;
+    if (lines.bytes > 0) {
+        TRY(line_take_value(&lines, "jurors", &jurors));
+        TRY(roll_read(jurors, slice_of(NULL, 0), &call));
+        TRY(roll_seal_of(verdict, &seal));
+        sha256_of(jurors, &hash);
+        if (lines.bytes > 0 || !hash_equal(&hash, &seal.jurors)) return STATUS_BAD_PROOF;
+    }
+    *ret_jurors = jurors;
     return STATUS_OK;
 }

@@ -4,6 +4,7 @@
 #define VERIFIER_TABLE_H
 
 #include "wire/certificate.h"
+#include "wire/roll_call.h"
 
 struct verified_table {
     struct docket_position after; /* the cases before its first; in an empty table, the same as the next */
@@ -14,10 +15,22 @@ struct verified_table {
     uint32_t heads;
     uint64_t first_time_s;
     struct slice rows; /* for certificate_next_case; borrowed from the file */
+    bool has_ballots;
+    struct roll_cursor calls; /* at the first row, also without ballots */
+    /* Of the whole jury, as the certificate was signed. All zeros if it does not say. */
+    bool is_counted;
+    uint64_t pending, lapsed; /* cases that have begun and have no row */
+    uint64_t sealed_later;
 };
 
 /* `last` is the certificate's belief, and proven. STATUS_BAD_PROOF, or a decoding error. */
 enum status verify_table(const struct certificate *certificate, const struct record_belief *last,
                          struct verified_table *ret_table) MUST_USE;
+/* Adds the count of cases, if the certificate has that of this jury. `topics` is the proven root. */
+enum status verify_table_count(const struct certificate *certificate, const struct record_belief *last,
+                               const struct hash *topics, struct verified_table *table) MUST_USE;
+/* The names that come with a single case, for roll_read; empty if there are none. */
+enum status verify_jurors(const struct certificate *certificate, const struct record_belief *verdict,
+                          struct slice *ret_jurors) MUST_USE;
 
 #endif

@@ -55,6 +55,7 @@ static enum status step_epoch(struct inquiry *inquiry) {
     roster_of(inquiry->genesis, roster);
     if (inquiry->policy->pinned != NULL) *roster = *inquiry->policy->pinned;
     inquiry->result.is_founder_alone = roster_heads(roster) == 1;
+    inquiry->result.fewest = roster_heads(roster);
     struct slice rest = certificate->handovers, bytes;
     for (uint64_t ended = certificate->first_epoch; rest.bytes > 0; ended++) {
         struct handover handover;
@@ -62,6 +63,7 @@ static enum status step_epoch(struct inquiry *inquiry) {
         if (ended < first_epoch(inquiry)) continue;
         TRY(handover_read(bytes, &handover));
         TRY(handover_verify(&handover, &inquiry->chain, roster, roster));
+        if (roster_heads(roster) < inquiry->result.fewest) inquiry->result.fewest = roster_heads(roster);
     }
     return STATUS_OK;
 }
@@ -292,7 +294,7 @@ static enum status verify_lookup(void *context, struct slice subject, struct lis
 static enum status step_entry(struct inquiry *inquiry) {
     struct verify_result *result = &inquiry->result;
     if (result->claim != CLAIM_SUBJECT || result->topic.witnesses == 0) return STATUS_OK;
-    struct proven_list proven = {&result->topic, certificate_own_lookup(&inquiry->certificate)};
+    struct proven_list proven = {&result->topic, certificate_later(&inquiry->certificate, "found")};
     if (proven.rest.bytes > 0) TRY(verify_lookup(&proven, result->subject, &result->entry));
     return proven.rest.bytes == 0 ? STATUS_OK : STATUS_BAD_FORMAT;
 }
@@ -313,6 +315,18 @@ static enum status step_table(struct inquiry *inquiry) {
     if (result->claim != CLAIM_TABLE) return STATUS_OK;
     result->subject = slice_of(NULL, 0);
     return verify_table(&inquiry->certificate, &result->belief, &result->table);
+}
+
+static enum status step_count(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_TABLE) return STATUS_OK;
+    return verify_table_count(&inquiry->certificate, &result->belief, &result->state.topics, &result->table);
+}
+
+static enum status step_jurors(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_LEAF || !inquiry->certificate.has_cases) return STATUS_OK;
+    return verify_jurors(&inquiry->certificate, &result->belief, &result->jurors);
 }
 
 static enum status step_list_run(struct slice *rest, struct trie_builder *builder, struct verify_result *result) {
@@ -468,6 +482,8 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_ENTRY] = step_entry,
     [VERIFY_ABSENCE] = step_absence,
     [VERIFY_TABLE] = step_table,
+    [VERIFY_COUNT] = step_count,
+    [VERIFY_JURORS] = step_jurors,
     [VERIFY_LIST] = step_list,
     [VERIFY_MORE_HEADS] = step_more_heads,
     [VERIFY_MORE_WEIGHT] = step_more_weight,

@@ -45,6 +45,8 @@
     X(ABSENCE, "the topic's list has no verdict on the subject, and does not block it",                              \
       "it does not prove that the subject has no verdict")                                                           \
     X(TABLE, "the rows are exactly those of the jury's docket", "its rows are not the table the members signed")     \
+    X(COUNT, "the jury's count of cases is in the state", "its count of cases is not the one the members signed")    \
+    X(JURORS, "the voters have their names of that time", "its voters are not the ones the members signed")          \
     X(LIST, "the entries are exactly those of the topic's list", "its entries are not the list the members signed")  \
     /* What holds up to here is true whatever the reader asks for; the rest is what the policy insists on. */        \
     X(MORE_HEADS, "as many members signed as the reader insists on", "fewer members signed than you asked for")      \
@@ -125,6 +127,7 @@ struct verify_result {
     bool is_verdict;             /* a logged verdict; otherwise the question's state at that height */
     struct roster roster;        /* of the checkpoint's epoch, derived through the handovers */
     bool is_founder_alone;       /* the roster that was trusted has one key, which can sign any history */
+    uint32_t fewest;             /* members in any epoch from the trusted one on */
     struct checkpoint checkpoint;
     uint32_t signers;
     struct member_set who;
@@ -146,6 +149,7 @@ struct verify_result {
     /* A subject's own entry, or the one that frees an absent subject. All zeros if the certificate has none. */
     struct list_entry entry;
     struct verified_table table;
+    struct slice jurors; /* of a case from an earlier epoch, for roll_read; empty: not known */
 };
 
 /* Whether `belief` is set. Not for a snapshot's result. */

@@ -72,6 +72,8 @@ class Page(unittest.TestCase):
                     self.assertEqual(claim.witnesses(), wanted)
                 if "promise" in case:
                     self.assertEqual(claim.kept(), case["promise"]["kept"])
+                if "caseload" in case:
+                    self.assertEqual(claim.caseload, case["caseload"])
                 if "capped" in case:
                     self.assertEqual(claim.capped(), case["capped"])
                 for subject, place, _ in case.get("probes", []):
