@@ -9,7 +9,7 @@ import { boundSentence, liarsAmong, NO_BOUND } from './terms.js';
 export const exact = (subject) => html('code', { class: 'exact' }, theirs(subject));
 
 /** @param {number} odds */
-export const reached = (odds) => (odds > 0 ? `1 in ${figure(odds)}` : 'No majority');
+export const reached = (odds) => (odds > 0 ? `odds of ${figure(odds)}` : 'No majority');
 
 /** @type {(terms: {one_in?: number, by_class?: boolean}, members: number) => HTMLElement} */
 export const boundNote = (terms, members) => html('p', { class: 'notice bound' }, terms.one_in

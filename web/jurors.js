@@ -1,7 +1,7 @@
 // A partner's model can break while the verdicts go on. This shows what each member did in a jury, and names those that the
 // member warns of.
 import { bar, card, facts, hint, html, table, theirs } from './dom.js';
-import { figure, percent } from './format.js';
+import { figure, percent, plural } from './format.js';
 import { nameOf } from './group.js';
 import { readJuries } from './model.js';
 import { readJson } from './net.js';
@@ -9,20 +9,23 @@ import { readJson } from './net.js';
 /** @import { Jury } from './model.js' */
 
 const WARNINGS = {
-  silent: ['Silent', 'Ask its operator whether its import still runs.'],
-  contradicts: ['Contradicts', 'Ask its operator to check its model, its columns and its known answers.'],
+  silent: ['Silent', 'It may only be late, or its import has stopped.'],
+  contradicts: ['Contradicts', 'Either its model is off, or the majority has drifted. True answers tell which.'],
 };
 
 /** By topic. There are none before rules 9. */
 export const loadJuries = async () => new Map(readJuries(await readJson('/v1/juries')).juries.map((jury) => [jury.topic, jury]));
 
 /** @param {Jury} jury */
-export const juryFigures = ({ sealed, decided }) =>
-  facts({ Cases: figure(sealed), Decided: sealed > 0 && percent(decided, sealed), Undecided: figure(sealed - decided) });
+export const juryFigures = ({ sealed, decided, pending, stalled, lapsed }) =>
+  facts({ Cases: figure(sealed), Decided: sealed > 0 && percent(decided, sealed), Undecided: figure(sealed - decided),
+    Pending: pending > 0 && figure(pending), Stalled: stalled > 0 && figure(stalled), Lapsed: lapsed > 0 && figure(lapsed) });
 
 /** @param {Jury} jury */
-export const jurorWarnings = ({ members }) => members.filter(({ warning }) => warning).map((one) =>
-  html('p', { class: 'notice warn' }, html('strong', {}, theirs(nameOf(one))), ` ${one.detail}. ${WARNINGS[one.warning][1]}`));
+export const jurorWarnings = ({ members }) => members.filter(({ warning, stalled }) => warning || stalled).map((one) =>
+  html('p', { class: 'notice warn' }, html('strong', {}, theirs(nameOf(one))),
+    one.stalled > 0 && ` is awaited in ${plural(one.stalled, 'stalled case')}${one.warning ? ', and' : '.'}`,
+    one.warning && ` ${one.detail}. ${WARNINGS[one.warning][1]}`));
 
 /** @param {Jury['members'][0]} juror */
 function jurorRow(juror) {

@@ -16,6 +16,7 @@ import { fetchAndCheck, signedCheck } from './trust.js';
 /** @typedef {Awaited<ReturnType<typeof loadCases>>} Page */
 
 const CASES_SHOWN = 15;
+const CASES_SIFTED = 500;
 const CASES_VERIFIED = 20000; // A browser hashes one row after another.
 
 /** A form's values are trimmed, so this reads the field itself. @param {string} name */
@@ -34,22 +35,33 @@ const tableCard = (name) => requestedCard(name, 'table', `It proves up to ${figu
   () => fetchAndCheck(`/v1/topics/${name}/table?limit=${CASES_VERIFIED}`, { claim: 'table', topic: name }, (result) => ({ ...signedCheck(result, 'this table'), result })),
   ({ result }) => result && certifiedCases(result));
 
-/** `turn` takes the number before a page, or null for the newest. @type {(page: Page, turn: (after: number | null) => void) => HTMLElement} */
-function casesCard({ cases, sealed, more, kept_after: kept }, turn) {
-  const [after, last] = [cases[0]?.number - 1, cases.at(-1)?.number];
-  return card('cases', 'Recent cases', casesTable(cases), cases.length > 0 && html('div', { class: 'spread' },
+/** The member has no index of these, so they are picked from a stretch. @type {(page: Page) => HTMLElement} */
+function undecidedCases({ cases }) {
+  const undecided = cases.filter(({ outcome }) => outcome === null);
+  return undecided.length > 0 ? casesTable(undecided) : hint('None of these is undecided.');
+}
+
+/**
+ * `turn` takes the number before a page, or null for the newest, and the cases that a page spans.
+ * @type {(page: Page, span: number, turn: (after: number | null, span?: number) => void) => HTMLElement}
+ */
+function casesCard(page, span, turn) {
+  const { cases, sealed, more, kept_after: kept } = page;
+  const [after, last, isSifted] = [cases[0]?.number - 1, cases.at(-1)?.number, span === CASES_SIFTED];
+  return card('cases', 'Recent cases', isSifted ? undecidedCases(page) : casesTable(cases), cases.length > 0 && html('div', { class: 'spread' },
     hint(`${figure(after + 1)}–${figure(last)} of ${figure(sealed)}`),
-    html('p', { class: 'actions' }, button('Newer', () => turn(last + CASES_SHOWN < sealed ? last : null), { disabled: !more }),
-      button('Older', () => turn(Math.max(kept, after - CASES_SHOWN)), { disabled: after <= kept }))));
+    html('p', { class: 'actions' }, button(isSifted ? 'All cases' : 'Only undecided', () => turn(null, isSifted ? CASES_SHOWN : CASES_SIFTED)),
+      button('Newer', () => turn(last + span < sealed ? last : null), { disabled: !more }),
+      button('Older', () => turn(Math.max(kept, after - span)), { disabled: after <= kept }))));
 }
 
 /** @param {string} name @returns {import('./app.js').View} */
 export function juryView(name) {
   /** @type {{topic?: import('./model.js').Topic, proposals: import('./model.js').Proposal[], jury?: import('./model.js').Jury, page: Page | null}} */
   let shown;
-  let after = null;
-  const turn = (to) => {
-    after = to;
+  let [after, span] = [null, CASES_SHOWN];
+  const turn = (to, cases = span) => {
+    [after, span] = [to, cases];
     want('refresh');
   };
   const [share, certificateOf, search] = [new DecidedShare(name), tableCard(name), caseForm(name)];
@@ -61,10 +73,10 @@ export function juryView(name) {
     async load() {
       const [{ topics, proposals }, juries] = await Promise.all([loadTopics(), loadJuries()]);
       const topic = topics.find((one) => one.topic === name && one.kind === 'jury');
-      const page = topic?.terms.one_in ? await loadCases(name, `limit=${CASES_SHOWN}`) : null;
+      const page = topic?.terms.one_in ? await loadCases(name, `limit=${span}`) : null;
       if (page?.cases.length > 0) await share.load(page.cases.at(-1));
       const isTurned = after !== null && after >= page?.kept_after && after < page.sealed;
-      shown = { topic, proposals, jury: juries.get(name), page: isTurned ? await loadCases(name, `after=${after}&limit=${CASES_SHOWN}`) : page };
+      shown = { topic, proposals, jury: juries.get(name), page: isTurned ? await loadCases(name, `after=${after}&limit=${span}`) : page };
     },
     draw() {
       const { topic, proposals, jury, page } = shown;
@@ -73,7 +85,7 @@ export function juryView(name) {
       const hasCases = page?.cases.length > 0;
       render(head, html('div', { class: 'spread figures' }, html('div', { class: 'actions' }, html('h1', {}, name), markingChip(topic)), jury && juryFigures(jury)),
         boundNote(topic.terms, group.members.length), jury && jurorWarnings(jury));
-      render(life, hasCases && share.card(), page ? casesCard(page, turn) : hint('Its cases are among the ', html('a', { href: '#/questions' }, 'questions'), '.'),
+      render(life, hasCases && share.card(), page ? casesCard(page, span, turn) : hint('Its cases are among the ', html('a', { href: '#/questions' }, 'questions'), '.'),
         jury && jurorsCard(jury));
       return render(side, hasCases && certificateOf(), card('terms', 'Terms', topicTerms(topic)), proposals.filter((one) => one.topic === name).map(proposalCard));
     },

@@ -146,8 +146,9 @@ export const readCases = object({
 
 export const readJuries = object({
   juries: listOf(object({
-    topic: topicName, sealed: count, decided: count,
-    members: perMember({ answered: count, missed: count, contradicted: count, warning: maybe(oneOf('silent', 'contradicts')), detail: maybe(text) }),
+    topic: topicName, sealed: count, decided: count, pending: maybe(count), stalled: maybe(count), lapsed: maybe(count),
+    members: perMember({ stalled: maybe(count),
+      answered: count, missed: count, contradicted: count, warning: maybe(oneOf('silent', 'contradicts')), detail: maybe(text) }),
   }), PAGE_MAX),
 });
 

@@ -555,6 +555,73 @@ tests:
             exp_annotations:
               summary: "the feed drop of a is stale"
               description: "An import, feed or host has had no success for days, and its old reports still count. Look at its timer, or at the host. If it is gone for good, run `credimus source remove`."
+  - name: cases are stalled in a jury of a, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="jury_stalled"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="jury_stalled"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusJuryStalled
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "jury_stalled"}
+            exp_annotations:
+              summary: "cases are stalled in a jury of a"
+              description: >-
+                Cases have lacked their quorum for over a window, and no table has them. `credimus status` says for whom they
+                wait. A jury with a deadline seals them as undecided.
+  - name: a member is late or silent in a jury of a, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="juror_silent"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="juror_silent"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusJurorSilent
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "juror_silent"}
+            exp_annotations:
+              summary: "a member is late or silent in a jury of a"
+              description: >-
+                Cases are sealed without its ballots. `credimus status` names it. Its import has stopped, or the window is
+                too short.
+  - name: a member contradicts a jury of a, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="juror_contradicts"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="juror_contradicts"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusJurorContradicts
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "juror_contradicts"}
+            exp_annotations:
+              summary: "a member contradicts a jury of a"
+              description: >-
+                Either its model is off, or the majority has drifted and the bound no longer holds. `credimus status` names
+                it. True answers to some of the cases tell which.
+  - name: a host of a is in trouble, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="host_trouble"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="host_trouble"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusHostInTrouble
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "host_trouble"}
+            exp_annotations:
+              summary: "a host of a is in trouble"
+              description: >-
+                A host says that a part of it fails, or shares its token with another machine. `credimus status` names it.
   - name: each cause of the status raises its own alert, and a harmless one none
     interval: 1m
     input_series:
@@ -586,7 +653,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "follower_failing"}
             exp_annotations:
               summary: "a follower of a does not apply its list (follower_failing)"
-              description: "A follower with a token says that a part of it fails, or has kept asking for the same changes for half a minute. Or a host has not asked for 15 minutes. `credimus status` names it. Look at its log, or revoke its token if it is retired."
+              description: "A follower with a token says that a part of it fails, or has kept asking for the same changes for half a minute. Or a host has not asked for 5 minutes. `credimus status` names it. Look at its log, or revoke its token if it is retired."
       - eval_time: 15m
         alertname: CredimusForgotten
         exp_alerts:

@@ -304,8 +304,47 @@ groups:
           summary: "a follower of {{ $labels.instance }} does not apply its list ({{ $labels.cause }})"
           description: >-
             A follower with a token says that a part of it fails, or has kept asking for the same changes for half a
-            minute. Or a host has not asked for 15 minutes. `credimus status` names it. Look at its log, or revoke its
+            minute. Or a host has not asked for 5 minutes. `credimus status` names it. Look at its log, or revoke its
             token if it is retired.
+      - alert: CredimusJuryStalled
+        expr: credimus_cause{cause="jury_stalled"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "cases are stalled in a jury of {{ $labels.instance }}"
+          description: >-
+            Cases have lacked their quorum for over a window, and no table has them. `credimus status` says for whom they
+            wait. A jury with a deadline seals them as undecided.
+      - alert: CredimusJurorSilent
+        expr: credimus_cause{cause="juror_silent"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a member is late or silent in a jury of {{ $labels.instance }}"
+          description: >-
+            Cases are sealed without its ballots. `credimus status` names it. Its import has stopped, or the window is
+            too short.
+      - alert: CredimusJurorContradicts
+        expr: credimus_cause{cause="juror_contradicts"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a member contradicts a jury of {{ $labels.instance }}"
+          description: >-
+            Either its model is off, or the majority has drifted and the bound no longer holds. `credimus status` names
+            it. True answers to some of the cases tell which.
+      - alert: CredimusHostInTrouble
+        expr: credimus_cause{cause=~"host_trouble|host_cloned"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a host of {{ $labels.instance }} is in trouble"
+          description: >-
+            A host says that a part of it fails, or shares its token with another machine. `credimus status` names it.
       - alert: CredimusForgotten
         expr: credimus_cause{cause="forgotten"} == 1
         for: 10m

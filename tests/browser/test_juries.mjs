@@ -21,7 +21,7 @@ pageTest('the first view begins with the juries, and names their bad partners', 
   await seeTexts(page, '#view h2', ['fraud', 'quiet', 'review', 'threats']);
   await see(page, '#topic-fraud', `Cases200Decided75%Undecided50${BOUND}`);
   await seeTexts(page, '#topic-fraud .exact', [' a.png', 'a.png', 'A.png', '<img src=x>', '0107']);
-  await see(page, '#topic-fraud .notice.warn', /^m0 contradicted the verdict.*Ask its operator/);
+  await see(page, '#topic-fraud .notice.warn', /^m0 contradicted the verdict.*majority has drifted/);
   await see(page, '#topic-quiet', /1 case in 100.*within each true class.*m3 cast no ballot/);
   await see(page, '#topic-review', 'has no bound');
   assert.equal(await count(page, 'main :is(b, img, input)'), 0);
@@ -37,16 +37,25 @@ pageTest('a jury turns its pages, and finds a case by its exact subject', async 
   await see(page, '#cases', /payment-184.*171–185 of 200/);
   await press(page, 'Newer');
   await see(page, '#cases', '186–200 of 200');
+  await press(page, 'Only undecided');
+  await see(page, '#cases', '1–200 of 200');
+  assert.equal(await count(page, '#cases tbody tr'), 50);
   await page.getByLabel('exact subject').fill(' a.png');
   await press(page, 'Find');
   await seeTexts(page, 'h1', [' a.png']);
   await seeTexts(page, '#ballots tbody tr', ['m3<b>fraud</b>360', 'm2<b>fraud</b>270', 'm1<b>fraud</b>180', 'm0mule Contradicts90']);
 });
 
+pageTest('a jury counts the cases that no table has', async (page) => {
+  await edit(page, 'juries', ({ juries }) => (Object.assign(juries[0], { pending: 9, stalled: 7, lapsed: 2 }).members[2].stalled = 7));
+  await load(page, JURY);
+  await see(page, '#view', /Pending9Stalled7Lapsed2.*m2 is awaited in 7 stalled cases\./);
+});
+
 pageTest('a case has odds and no probability, and a plain jury no bound', async (page) => {
   await load(page);
   for (const [name, text] of Object.entries({
-    decided: /reached 1 in 120\..*3 of 4 ballots must agree with odds of 30 or more/, undecided: 'No answerA majority reached 1 in 4.',
+    decided: /reached odds of 120\..*3 of 4 ballots must agree with odds of 30 or more/, undecided: 'No answerA majority reached odds of 4.',
     open: /Waiting for m0, m2, m3.*m1mule7/, missed: /No majority.*abstains.*1 of 4 members cast none/,
   })) {
     await go(page, linkTo(name));
@@ -55,7 +64,7 @@ pageTest('a case has odds and no probability, and a plain jury no bound', async 
     await assertNoProbability(page);
   }
   await go(page, '#/questions?text=img');
-  await seeTexts(page, '#questions .meter', ['1 in 4']);
+  await seeTexts(page, '#questions .meter', ['odds of 4']);
   await assertNoProbability(page);
   await go(page, linkTo('plain'));
   await see(page, '#belief', 'has no bound');
@@ -85,7 +94,7 @@ pageTest('a table is verified, unless it is changed or another jury’s', async 
   await seeTexts(page, '#claim .exact', ['107', '0107', '<img src=x>', 'A.png', 'a.png', ' a.png']);
   await shot(page, 'jury-table');
   await receive(page, await fileAt(`certificates/${world.asked.decided}`));
-  await see(page, '#claim', new RegExp(`A verdict.*1 in 120.*${BOUND}`));
+  await see(page, '#claim', new RegExp(`A verdict.*odds of 120.*${BOUND}`));
 });
 
 pageTest('the share decided goes by days, and leaves out those that are pruned', async (page) => {

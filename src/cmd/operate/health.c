@@ -36,7 +36,9 @@ static void health_judge_call(const struct health_facts *facts, json_t *troubles
                    : facts->call.is_of_host ? retired
                                             : refused,
                    "%s", facts->call.why.text);
-    if (facts->is_blind) health_add(troubles, blind, "it has the role %s", reply_text(facts->token, "role", ""));
+    if (facts->is_blind)
+        health_add(troubles, blind, "it has the role %s%s", reply_text(facts->token, "role", ""),
+                   json_object_get(facts->token, "topics") != NULL ? ", for some topics" : "");
 }
 
 /* Blocking. */
@@ -202,7 +204,7 @@ json_t *health_judge(const struct health_facts *facts) {
         health_judge_jails(host, troubles);
         health_judge_tracking(&host->settings.spares, host->tracked, troubles);
     }
-    member_health_judge(&facts->member, facts->directory, reply_text(facts->host_token, "name", ""), troubles);
+    member_health_take(&facts->member, facts->directory, reply_text(facts->host_token, "name", ""), troubles);
     if (host != NULL && health_is_unheard(host) && !health_has(troubles, HEALTH_MEMBER) &&
         !health_has(troubles, "no_quorum"))
         health_add(troubles, unheard, "%s", host->follower.trouble);

@@ -206,13 +206,10 @@ static void health_ask_as_host(const struct invocation *invocation, struct healt
     client_close(client);
 }
 
-/* Where the last two fail, the status says why. */
 static void health_look_at_member(struct client *client, struct health_facts *facts) {
     facts->member.status = health_ask(client, "/v1/status", false, facts);
     if (facts->member.status == NULL) return;
-    facts->member.hosts = health_ask(client, "/v1/hosts", false, facts);
-    facts->member.sources = health_ask(client, "/v1/sources", false, facts);
-    facts->call.has_failed = false;
+    facts->member.health = health_ask(client, "/v1/health", false, facts);
 }
 
 /* All of it. */
@@ -229,7 +226,8 @@ int health_look(const struct invocation *invocation, struct health_facts *ret_fa
     client_set_listener(client, NULL);
     facts->token = health_ask(client, "/v1/token", is_host && is_remote, facts);
     if (is_host && !is_remote) health_ask_as_host(invocation, facts);
-    bool may_read = scan_is(slice_of_text(reply_text(facts->token, "role", "read")), "read write admin");
+    bool may_read = scan_is(slice_of_text(reply_text(facts->token, "role", "read")), "read write admin") &&
+                    json_object_get(facts->token, "topics") == NULL;
     facts->is_blind = !may_read && !is_host;
     if (may_read && !facts->is_replaced) health_look_at_member(client, facts);
     client_close(client);

@@ -57,6 +57,9 @@ void case_view_print_jury(const json_t *jury) {
                      json_is_true(json_object_get(jury, "by_class")) ? " by class" : "");
     else
         (void)puts("with no bound on wrong verdicts");
+    if (reply_whole(jury, "pending") > 0 || reply_whole(jury, "lapsed") > 0)
+        (void)printf("  in no table: %lld pending (%lld of them stalled), %lld lapsed\n",
+                     reply_whole(jury, "pending"), reply_whole(jury, "stalled"), reply_whole(jury, "lapsed"));
 }
 
 static void case_view_print_juror(const json_t *juror) {
@@ -65,6 +68,7 @@ static void case_view_print_juror(const json_t *juror) {
     screen_print_cell(stdout, screen_name(reply_text(juror, "name", "?")), CASE_VIEW_NAME_COLUMNS);
     (void)printf("  %10lld  %10lld  %12lld", reply_whole(juror, "answered"), reply_whole(juror, "missed"),
                  reply_whole(juror, "contradicted"));
+    if (reply_whole(juror, "stalled") > 0) (void)printf("  awaited in %lld stalled", reply_whole(juror, "stalled"));
     if (detail != NULL) (void)printf("  WARNING: %s", screen_cleaned(detail, text, sizeof text));
     (void)putchar('\n');
 }

@@ -1,40 +1,31 @@
 #include "health/member_health.h"
 
+#include <stdlib.h>
+
 #include "client/connection.h"
 #include "health/remedies.h"
 #include "home/directory.h"
 #include "text/scan.h"
 #include "text/shown.h"
 
-#define MEMBER_HEALTH_BACKUP "systemctl start credimus-backup@NAME"
-#define MEMBER_HEALTH_RETIRE                                                                                         \
-    "Run credimus status there. If it is retired: credimus source remove MEMBER_DIR HOST && " MEMBER_HEALTH_BACKUP
-
 enum { MEMBER_HEALTH_WORD_BYTES = 128, MEMBER_HEALTH_NAMED_MAX = 6 };
 
-static bool member_health_has_host(const json_t *hosts, const char *name) {
-    for (size_t i = 0; i < json_array_size(hosts); i++)
-        if (strcmp(name, reply_text(json_array_get(hosts, i), "name", "")) == 0) return true;
-    return false;
-}
-
-/* A cause begins with the host or address that it is about. It names only one host, so those with a record are judged by that. */
 static void member_health_add_cause(const json_t *status, const json_t *hosts, const struct remedy *remedy,
                                     json_t *troubles) {
-    char line[REMEDIES_LINE_BYTES], first[MEMBER_HEALTH_WORD_BYTES];
+    char line[REMEDIES_LINE_BYTES];
     const json_t *cause = remedies_find_cause(status, remedy->cause);
-    const char *detail = reply_text(cause, "detail", "");
-    (void)snprintf(first, sizeof first, "%.*s", (int)strcspn(detail, " ,"), detail);
-    if (scan_is(slice_of_text(remedy->cause), "host_silent follower_failing") && member_health_has_host(hosts, first))
+    const char *about = reply_text(cause, "about", "");
+    if (scan_is(slice_of_text(remedy->cause), "host_silent follower_failing") &&
+        json_object_get(hosts, about) != NULL)
         return;
     json_t *trouble =
         health_add(troubles, (struct health_kind){remedy->cause, remedy->level, remedy->title, remedy->way_out}, "%s",
                    remedies_describe(reply_text(status, "name", "?"), cause, remedy->members, line));
-    health_fill(trouble, "HOST", first);
-    health_fill(trouble, "ADDRESS", first);
+    health_fill(health_label(remedy->cause, trouble), "HOST", about);
+    health_fill(trouble, "ADDRESS", about);
 }
 
-static void member_health_judge_causes(const json_t *status, const json_t *hosts, json_t *troubles) {
+void member_health_add_causes(const json_t *status, const json_t *hosts, json_t *troubles) {
     const json_t *causes = json_object_get(status, "causes");
     for (const struct remedy *remedy = remedies; remedy->cause != NULL; remedy++)
         if (remedies_is_named(status, remedy->cause)) member_health_add_cause(status, hosts, remedy, troubles);
@@ -74,96 +65,8 @@ bool member_health_is_paused(const json_t *status, char ret_text[MEMBER_HEALTH_P
     return true;
 }
 
-static void member_health_judge_pause(const json_t *status, json_t *troubles) {
-    char until[MEMBER_HEALTH_PAUSE_BYTES], title[MEMBER_HEALTH_PAUSE_BYTES + 32];
-    const struct health_kind kind = {"no_quorum", HEALTH_WARNING, title,
-                                     "Start them, or see why there is no connection: credimus config check --peers"};
-    if (!member_health_is_paused(status, until)) return;
-    (void)snprintf(title, sizeof title, "CERTIFICATES PAUSE %s", until);
-    health_add(troubles, kind,
-               "this may be a partition, so a certificate takes %s of the members; reports still count",
-               reply_text(status, "threshold", "?"));
-}
-
-static void member_health_judge_juror(const json_t *status, const char *topic, const json_t *juror,
-                                      json_t *troubles) {
-    static const char *const words[2][2][2] = {
-        {{"A PARTNER CONTRADICTS A JURY",
-          "Ask it to check its model, the order of its classes and its known answers. Its ballots still count. "
-          "To see them: credimus export MEMBER_DIR --topic TOPIC --format ballots"},
-         {"THIS MEMBER CONTRADICTS A JURY",
-          "Check your model, the order of its classes, and whether your known answers are like today's cases. "
-          "To compare the ballots: credimus export MEMBER_DIR --topic TOPIC --format ballots"}},
-        {{"A PARTNER IS SILENT IN A JURY",
-          "Each case waits one window for it. Ask it to check the job that casts its ballots. To see what it has missed: credimus members MEMBER_DIR"},
-         {"THIS MEMBER IS SILENT IN A JURY",
-          "Check the job that runs `credimus import` or `credimus vote` for TOPIC. If it is only slow, propose a longer --window."}}};
-    char key[2 * MEMBER_HEALTH_WORD_BYTES];
-    const char *warning = reply_text(juror, "warning", NULL), *name = reply_text(juror, "name", "?");
-    if (warning == NULL) return;
-    const char *const *said =
-        words[strcmp(warning, "silent") == 0][reply_whole(juror, "member") == reply_whole(status, "member")];
-    (void)snprintf(key, sizeof key, "jury %.100s %.100s", topic, name);
-    health_fill(health_add(troubles, (struct health_kind){key, HEALTH_WARNING, said[0], said[1]},
-                           "in the jury %s, %s %s", topic, name, reply_text(juror, "detail", "?")),
-                "TOPIC", topic);
-}
-
-static void member_health_judge_juries(const json_t *status, json_t *troubles) {
-    const json_t *juries = json_object_get(status, "juries");
-    for (size_t i = 0; i < json_array_size(juries); i++) {
-        const json_t *jury = json_array_get(juries, i), *jurors = json_object_get(jury, "members");
-        for (size_t m = 0; m < json_array_size(jurors); m++)
-            member_health_judge_juror(status, reply_text(jury, "topic", "?"), json_array_get(jurors, m), troubles);
-    }
-}
-
-static void member_health_judge_partners(const json_t *status, json_t *troubles) {
-    const json_t *away = json_object_get(status, "unreachable");
-    if (json_array_size(away) == 0 || health_has(troubles, "no_quorum")) return;
-    health_add(
-        troubles,
-        (struct health_kind){"no_quorum", HEALTH_WARNING, "A PARTNER IS AWAY",
-                             "The group goes on. To see why there is no connection: credimus config check --peers"},
-        "%s%s", reply_text(json_array_get(away, 0), "name", "?"),
-        json_array_size(away) > 1 ? " and others are not heard" : " is not heard");
-}
-
-static void member_health_judge_host(const json_t *host, const char *own_name, json_t *troubles) {
-    char key[MEMBER_HEALTH_WORD_BYTES];
-    const char *name = reply_text(host, "name", "?"), *state = reply_text(host, "state", ""),
-               *says = reply_text(host, "trouble", NULL);
-    const struct health_kind awaited = {key, HEALTH_OK, "A HOST IS AWAITED", "In five minutes that is a warning."};
-    const struct health_kind troubled = {key, HEALTH_WARNING, "A HOST IS IN TROUBLE", MEMBER_HEALTH_RETIRE};
-    const struct health_kind silent = {key, HEALTH_WARNING, "A HOST HAS STOPPED FOLLOWING",
-                                       "It gets no new bans or unbans. " MEMBER_HEALTH_RETIRE};
-    (void)snprintf(key, sizeof key, "host %.100s", name);
-    if (strcmp(state, "waiting") == 0)
-        health_add(troubles, awaited,
-                   "%s has not asked for the list since its set-up, or since the member has started", name);
-    if (says == NULL ||
-        (strcmp(name, own_name) == 0 && (health_has(troubles, HEALTH_FOLLOWER) || strncmp(says, "says: ", 6) == 0)))
-        return;
-    health_fill(health_add(troubles, strcmp(state, "silent") == 0 ? silent : troubled, "%s %s", name, says), "HOST",
-                name);
-}
-
-static void member_health_judge_sources(const json_t *sources, json_t *troubles) {
-    static const struct health_kind kind = {
-        "list_stale", HEALTH_WARNING, "A FEED HAS STOPPED",
-        "See why: credimus source list MEMBER_DIR. If it is retired: credimus source remove MEMBER_DIR FEED"};
-    bool is_known = health_has(troubles, kind.key);
-    for (size_t i = 0; i < json_array_size(sources) && !is_known; i++) {
-        const json_t *source = json_array_get(sources, i);
-        const char *name = reply_text(source, "name", "?");
-        if (strcmp(reply_text(source, "kind", ""), "host") != 0 &&
-            strcmp(reply_text(source, "state", ""), "stale") == 0)
-            health_fill(health_add(troubles, kind, "%s has not run well for days", name), "FEED", name);
-    }
-}
-
 /* Only a member in the package's folder has units, which are named after its directory. */
-static void member_health_name_member(json_t *trouble, const char *directory, const char *name) {
+void member_health_name_member(json_t *trouble, const char *directory, const char *name) {
     char unit[MEMBER_HEALTH_WORD_BYTES];
     const char *packaged = directory != NULL ? strstr(directory, DIRECTORY_PACKAGED "/") : NULL;
     if (packaged != NULL) name = packaged + strlen(DIRECTORY_PACKAGED "/");
@@ -176,24 +79,40 @@ static void member_health_name_member(json_t *trouble, const char *directory, co
     health_fill(trouble, "MEMBER_DIR", directory);
 }
 
-void member_health_judge(const struct member_answers *answers, const char *directory, const char *own_name,
-                         json_t *troubles) {
-    const json_t *hosts = json_object_get(answers->hosts, "hosts");
-    size_t first = json_array_size(troubles);
-    member_health_judge_pause(answers->status, troubles);
-    member_health_judge_causes(answers->status, hosts, troubles);
-    member_health_judge_partners(answers->status, troubles);
-    member_health_judge_juries(answers->status, troubles);
-    for (size_t i = 0; i < json_array_size(hosts); i++)
-        member_health_judge_host(json_array_get(hosts, i), own_name, troubles);
-    member_health_judge_sources(json_object_get(answers->sources, "sources"), troubles);
+/* The member has named its unit after itself. */
+static void member_health_copy(const json_t *told, const char *name, json_t *troubles) {
+    char unit[MEMBER_HEALTH_WORD_BYTES];
+    const enum health_level level = health_level_of(told);
+    const struct health_kind kind = {reply_text(told, "key", "?"), level <= HEALTH_CRITICAL ? level : HEALTH_UNKNOWN,
+                                     reply_text(told, "title", "?"), reply_text(told, "next", "")};
+    json_t *trouble = health_add(troubles, kind, "%s", reply_text(told, "detail", "?"));
+    if (reply_text(told, "cause", NULL) != NULL) health_label(reply_text(told, "cause", ""), trouble);
+    (void)snprintf(unit, sizeof unit, "credimus-backup@%.*s", (int)strcspn(name, "/"), name);
+    char *word = shown_word(unit);
+    health_reword(trouble, word, "credimus-backup@NAME");
+    free(word);
+}
+
+void member_health_take(const struct member_answers *answers, const char *directory, const char *own_name,
+                        json_t *troubles) {
+    char own_key[MEMBER_HEALTH_WORD_BYTES];
+    const json_t *list = json_object_get(answers->health, "troubles");
+    const char *name = reply_text(answers->status, "name", "NAME");
+    const size_t first = json_array_size(troubles);
+    (void)snprintf(own_key, sizeof own_key, "host %.100s", own_name);
+    if (!json_is_array(list)) member_health_add_causes(answers->status, NULL, troubles);
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *told = json_array_get(list, i);
+        bool is_known =
+            strcmp(reply_text(told, "key", ""), own_key) == 0 && health_level_of(told) > HEALTH_OK &&
+            (health_has(troubles, HEALTH_FOLLOWER) || strcmp(reply_text(told, "cause", ""), HEALTH_HOSTS_WORD) == 0);
+        if (!is_known) member_health_copy(told, name, troubles);
+    }
     for (size_t i = first; i < json_array_size(troubles); i++)
-        member_health_name_member(json_array_get(troubles, i), directory,
-                                  reply_text(answers->status, "name", "NAME"));
+        member_health_name_member(json_array_get(troubles, i), directory, name);
 }
 
 void member_answers_free(struct member_answers *answers) {
     json_decref(answers->status);
-    json_decref(answers->hosts);
-    json_decref(answers->sources);
+    json_decref(answers->health);
 }

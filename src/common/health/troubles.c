@@ -33,6 +33,11 @@ json_t *health_add(json_t *troubles, struct health_kind kind, const char *format
     return trouble;
 }
 
+json_t *health_label(const char *cause, json_t *trouble) {
+    MUST(json_object_set_new(trouble, "cause", health_text(cause)));
+    return trouble;
+}
+
 /* What stands between quotes is a value that was filled in before. An apostrophe follows a letter, and opens none. */
 void health_reword(json_t *trouble, const char *from, const char *to) {
     struct text next = {0};

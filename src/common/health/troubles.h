@@ -2,7 +2,7 @@
  * and this machine, each with a next step. The **verdict** is the level of the worst.
  *
  * A trouble is {"key", "level", "title", "detail", "next"}. All that comes of one fault has one key, and that does not change while
- * the fault lasts, so that its owner is told once. */
+ * the fault lasts, so that its owner is told once. A member's own troubles also have a "cause", which is their label in its metrics. */
 #ifndef HEALTH_TROUBLES_H
 #define HEALTH_TROUBLES_H
 
@@ -16,6 +16,8 @@ enum health_level { HEALTH_OK, HEALTH_WARNING, HEALTH_CRITICAL, HEALTH_UNKNOWN }
 #define HEALTH_MEMBER   "member"
 #define HEALTH_FOLLOWER "follower"
 #define HEALTH_NOTIFIER "notifier"
+/* The cause of what a host says of itself. */
+#define HEALTH_HOSTS_WORD "host_trouble"
 
 struct health_kind {
     const char *key;
@@ -27,6 +29,8 @@ struct health_kind {
 /* The detail may hold anybody's text, and is cleaned. Returns the trouble, which the list owns. */
 json_t *health_add(json_t *troubles, struct health_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Gives it a cause, and returns it. */
+json_t *health_label(const char *cause, json_t *trouble);
 /* Advice is to be typed as printed. The first replaces words of the next step. The second gives a placeholder such as HOST its
  * value, quoted for a shell. */
 void health_reword(json_t *trouble, const char *from, const char *to);

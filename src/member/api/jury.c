@@ -75,8 +75,12 @@ static void jury_put_one(struct text *text, const struct machine *machine, const
     text_put_string(text, topic->name);
     text_put_text(text, ", ");
     jury_put_odds(text, &topic->terms.terms);
-    text_format(text, ", \"sealed\": %" PRIu64 ", \"decided\": %" PRIu64 ", \"members\": [", docket->sealed.number,
-                docket->decided);
+    text_format(text, ", \"sealed\": %" PRIu64 ", \"decided\": %" PRIu64, docket->sealed.number, docket->decided);
+    const bool has_caseload = topic->caseload.since_height > 0;
+    if (has_caseload)
+        text_format(text, ", \"pending\": %" PRIu64 ", \"stalled\": %" PRIu64 ", \"lapsed\": %" PRIu64,
+                    topic->caseload.pending, machine_stalled(machine, topic->name), topic->caseload.lapsed);
+    text_put_text(text, ", \"members\": [");
     for (uint32_t m = 0; m < roster->members; m++) {
         if (!roster_has(roster, m)) continue;
         const struct juror *juror = machine_juror(machine, topic->name, m);
@@ -84,6 +88,7 @@ static void jury_put_one(struct text *text, const struct machine *machine, const
         render_open_member(text, roster, m);
         text_format(text, ", \"answered\": %" PRIu64 ", \"missed\": %" PRIu64 ", \"contradicted\": %" PRIu64,
                     juror->answered, juror->missed, juror->contradicted);
+        if (has_caseload) text_format(text, ", \"stalled\": %" PRIu64, machine_stalled_for(machine, topic->name, m));
         jury_put_warning(text, juror, machine_juror_terms(machine, &topic->terms.terms));
         text_put_text(text, "}");
         before = ", ";

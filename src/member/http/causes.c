@@ -10,7 +10,6 @@
 #include "belief/witnesses.h"
 #include "codec/rfc3339.h"
 #include "home/clock_guard.h"
-#include "http/metrics.h"
 #include "sightings/own_allowlist.h"
 
 /* Evidence is normally ordered within a second, or a few if a leader is down. */
@@ -359,6 +358,7 @@ static bool causes_allow_entry_ends(const struct situation *s, struct cause *ret
     char until[RFC3339_BYTES];
     const struct allow_entry *entry = s->allowed != NULL ? own_allowlist_ending(s->allowed) : NULL;
     if (entry == NULL) return false;
+    ret_cause->about = entry->text;
     uint64_t ends_s = allow_entry_ends_s(entry);
     return causes_describe(ret_cause, "%.64s is allowed only until %s, since %s%s", entry->text,
                            rfc3339_put(ends_s * 1000000, RFC3339_SECONDS, until),
@@ -378,6 +378,7 @@ static bool causes_list_is_stale(const struct situation *s, struct cause *ret_ca
 }
 
 static bool causes_has_overstep(const struct situation *s, struct cause *ret_cause) {
+    ret_cause->about = s->overstep.host;
     return s->overstep.host != NULL &&
            causes_describe(ret_cause, "%s%s sent what is %s", s->overstep.host,
                            s->overstep.hosts > 1 ? ", not the only such host," : "", s->overstep.why);
@@ -422,6 +423,7 @@ static bool causes_host_lacks_room(const struct situation *s, struct cause *ret_
 static bool causes_follower_is_failing(const struct situation *s, struct cause *ret_cause) {
     const struct followers_health *health = &s->upkeep.followers;
     if (health->failing == 0) return false;
+    ret_cause->about = health->visit->name.token;
     const char *what = health->is_ahead ? FOLLOWERS_AHEAD : FOLLOWERS_STUCK;
     return causes_describe(ret_cause, "%s at %s%s %s%s", health->visit->name.token, health->visit->name.address,
                            health->failing > 1 ? ", not the only such follower," : "",
@@ -430,6 +432,7 @@ static bool causes_follower_is_failing(const struct situation *s, struct cause *
 
 static bool causes_host_is_silent(const struct situation *s, struct cause *ret_cause) {
     const struct followers_health *health = &s->upkeep.followers;
+    if (health->silent > 0) ret_cause->about = health->token->name;
     return health->silent > 0 &&
            causes_describe(
                ret_cause, "%s%s has not asked for the list for %" PRIu64 " minutes%s", health->token->name,
@@ -556,15 +559,9 @@ void causes_put(struct text *text, const struct situation *situation, bool has_n
     for (unsigned i = 0; i < count; i++) {
         text_format(text, "%s{\"cause\": \"%s\"", i > 0 ? ", " : "", causes[i].name);
         render_word(text, "detail", causes[i].detail);
+        if (has_names && causes[i].about != NULL) render_word(text, "about", causes[i].about);
         if (has_names) render_set(text, "members", situation->roster, &causes[i].members);
         text_put_text(text, "}");
     }
     text_put_text(text, "]");
-}
-
-void causes_put_metrics(struct text *text, const struct situation *situation) {
-    struct cause causes[CAUSES_MAX];
-    unsigned count = causes_judge(situation, causes);
-    metrics_put_head(text, "cause", "gauge", "1 for each cause that the status names.");
-    for (unsigned i = 0; i < count; i++) text_format(text, "credimus_cause{cause=\"%s\"} 1\n", causes[i].name);
 }

@@ -1,48 +1,5 @@
 /* Why this member, or the group as it sees it, is not fully working. Each cause has a name for programs and a
- * sentence for people. Readiness and status list them, most serious first:
- *
- *     diverged      an honest majority has another state: the member has stopped
- *     outdated      the group goes by rules that this release does not know: the member has stopped
- *     rules_ahead   members propose rules that this release does not know: it would stop
- *     disk_full     only reads go on until there is room
- *     disk_low      no evidence is taken
- *     file_lost     a file of its directory has vanished, or is damaged
- *     mending       it fetches a damaged height again, and signs nothing meanwhile
- *     no_engine     the process that orders its blocks is not connected
- *     engine_stuck  it is, but does not bring the blocks that the others have
- *     clock_in_doubt  its clock has jumped, and it signs nothing until that is cleared up
- *     key_copied    another machine has its key; `members`: who serves that one instead
- *     ledger_conflicts  that one has signed what conflicts with this ledger: the member sends nothing
- *     convicted     the group holds a proof against it. Only in the status
- *     memory_lost   more members forgot what they signed than may at one time; `members`: who, this one left out
- *     recovering    it forgot what it signed and asks the others; `members`: whose answers are not there
- *     no_quorum     it hears too few; `members`: whom it does not hear
- *     votes_later   it forgot what it signed, and does not vote before a later view
- *     lane_forked   nobody takes its evidence: two batches of one place carry its signature
- *     lane_closed   it takes no evidence: it forgot what it signed in its lane
- *     clock_behind  its clock is before the time of the last block, so what it reports ends early
- *     clock_ahead   its clock is ahead, or was: the others hold its evidence back until theirs are there
- *     lane_waiting  nobody acknowledges its evidence, though a quorum is heard
- *     not_ordered   its evidence is acknowledged and in no block, though a quorum is heard
- *     behind        it catches up with the others
- *     state_full    the state's common room is used up, so members have only their shares. Only in the status
- *     state_low     it soon will be. Likewise
- *     objections    objections hold back much of a list; `members`: whose. Only in the status
- *     few_witnesses as many members as may lie could add anything to a list. Likewise
- *     allow_list    a part of the allow list can't be read or renewed, or a host's address was refused. Likewise
- *     allow_ending  an address that a host has declared ends within a week. Likewise
- *     host_over_bounds  a host has tried more than its token may. Likewise
- *     file_unusable a file that hosts or subscribers depend on can't be used. Likewise
- *     file_damaged  one was damaged, and has been made anew. Likewise
- *     host_room     a host's sightings have nearly used up their room. Likewise
- *     follower_failing  a follower says that it is in trouble, or is stuck. Likewise
- *     host_silent   a host has stopped following. Likewise
- *     forgotten     hosts keep entries, objections or lifts that this member has forgotten. Likewise
- *     list_stale    one of the lists that a feed combines does not count. Likewise
- *     backup_failed the last regular backup has failed. Likewise
- *     backup_outdated  a restore from the last one would undo a change of members, keys or tokens. Likewise
- *     history_grows nothing bounds the ledger, and it is getting large. Likewise
- *     tls_ending    the API's certificate ends soon, or has ended. Likewise
+ * sentence for people. Readiness and status have them, most serious first, and http/health_list.h makes troubles of them.
  *
  * Invariant: a cause is an observation, never a guess. The remedies are in health/remedies.c and
  * packaging/monitoring/credimus.rules.yml. */
@@ -124,6 +81,7 @@ enum { CAUSES_MAX = 48, CAUSE_DETAIL_BYTES = 400 };
 struct cause {
     const char *name; /* static */
     char detail[CAUSE_DETAIL_BYTES];
+    const char *about;         /* the host or address in its remedy, borrowed from the situation; or NULL */
     struct member_set members; /* whom it is about, if anybody */
 };
 
@@ -138,9 +96,7 @@ bool causes_engine_is_down(const struct situation *situation);
 /* Whether it can tell that its state is the current one: it has caught up, and would hear of any change. */
 bool causes_state_is_current(const struct situation *situation);
 
-/* , "causes": [{"cause", "detail", "members": [{"member", "name"} ...]} ...]. Names are left out without a token. */
+/* , "causes": [{"cause", "detail", "about", "members": [{"member", "name"} ...]} ...]. Names are left out without a token. */
 void causes_put(struct text *text, const struct situation *situation, bool has_names);
-/* credimus_cause{cause="..."} 1 for each that applies. */
-void causes_put_metrics(struct text *text, const struct situation *situation);
 
 #endif

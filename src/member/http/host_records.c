@@ -5,6 +5,7 @@
 
 #include "api/render.h"
 #include "base/num.h"
+#include "health/member_health.h"
 #include "http/allowed.h"
 #include "http/state.h"
 #include "text/array.h"
@@ -174,33 +175,50 @@ static const char *host_row_follower_trouble(struct http *http, const struct fol
     return says != NULL && (strncmp(says, "list: ", 6) != 0 || !http_is_stale(http, &since_us)) ? says : NULL;
 }
 
-static void host_row_put_state(struct text *text, struct http *http, const struct host_row *row) {
-    char trouble[FOLLOWER_TROUBLE_BYTES + 64] = "";
+struct host_health {
+    const char *state, *cause; /* the second is NULL if all is well */
+    char trouble[FOLLOWER_TROUBLE_BYTES + 64];
+};
+
+static struct host_health host_row_judge(struct http *http, const struct host_row *row) {
+    struct host_health health = {.state = "trouble"};
     const struct host_record *record = host_records_find(http, &row->token->hash);
-    const char *says = host_record_trouble(http, record), *state = "trouble";
+    const char *says = host_record_trouble(http, record);
     uint64_t silent_us = host_row_silent_us(http, row);
     if (says == NULL) says = host_row_follower_trouble(http, row->visit);
     if (says != NULL) {
-        (void)snprintf(trouble, sizeof trouble, "says: %s", says);
+        health.cause = HEALTH_HOSTS_WORD;
+        (void)snprintf(health.trouble, sizeof health.trouble, "says: %s", says);
     } else if (silent_us > HOST_SILENT_US) {
-        state = "silent";
-        (void)snprintf(
-            trouble, sizeof trouble, "has not asked for the list for %" PRIu64 " minutes%s", silent_us / 60000000,
-            token_state_at(row->token, http_now(http).wall_us) == TOKEN_EXPIRED ? "; its token has expired" : "");
+        health.state = "silent";
+        health.cause = "host_silent";
+        (void)snprintf(health.trouble, sizeof health.trouble, "has not asked for the list for %" PRIu64 " minutes%s",
+                       silent_us / 60000000,
+                       token_state_at(row->token, http_now(http).wall_us) == TOKEN_EXPIRED ? "; its token has expired"
+                                                                                           : "");
     } else if (record != NULL && record->shared_us > 0 &&
                http_now(http).mono_us - record->shared_us <= HOST_CALLER_US) {
-        (void)snprintf(trouble, sizeof trouble, "%s",
+        health.cause = "host_cloned";
+        (void)snprintf(health.trouble, sizeof health.trouble, "%s",
                        "shares its token with another machine; on the copy, run `credimus setup host` with a line");
     } else if (row->visit != NULL && followers_is_stuck(http, row->visit)) {
-        (void)snprintf(trouble, sizeof trouble, "%s",
+        health.cause = "follower_failing";
+        (void)snprintf(health.trouble, sizeof health.trouble, "%s",
                        followers_is_ahead(http, row->visit) ? FOLLOWERS_AHEAD : FOLLOWERS_STUCK);
     } else {
-        state = row->visit == NULL && row->token->is_enrolled ? "waiting" : "ok";
+        health.cause = row->visit == NULL && row->token->is_enrolled ? "host_awaited" : NULL;
+        health.state = health.cause != NULL ? "waiting" : "ok";
     }
-    render_word(text, "state", state);
+    return health;
+}
+
+static void host_row_put_state(struct text *text, struct http *http, const struct host_row *row) {
+    const struct host_record *record = host_records_find(http, &row->token->hash);
+    const struct host_health health = host_row_judge(http, row);
+    render_word(text, "state", health.state);
     text_put_text(text, ", \"trouble\": ");
-    if (trouble[0] != '\0')
-        text_put_string(text, slice_of_text(trouble));
+    if (health.trouble[0] != '\0')
+        text_put_string(text, slice_of_text(health.trouble));
     else
         text_put_text(text, "null");
     text_format(text, ", \"observes\": %s", record != NULL && record->observes ? "true" : "false");
@@ -232,7 +250,7 @@ static void host_row_put(struct text *text, struct http *http, const struct host
     text_put_text(text, "]}");
 }
 
-void host_records_put(struct text *text, struct http *http) {
+static void host_records_put(struct text *text, struct http *http) {
     struct host_row *rows = calloc(TOKENS_MAX, sizeof *rows);
     CHECK(rows != NULL);
     size_t count = host_rows_gather(http, rows);
@@ -250,4 +268,36 @@ void host_records_handle(struct request *request) {
     if (!hosts_have_record(request)) return;
     host_records_put(&text, request->http);
     answer_json(request, MHD_HTTP_OK, &text);
+}
+
+/* Troubles. */
+
+#define HOST_RETIRE                                                                                                  \
+    "Run credimus status there. If it is retired: credimus source remove MEMBER_DIR HOST && " MEMBER_HEALTH_BACKUP
+
+static void host_health_add(const struct host_health *health, const char *name, json_t *troubles) {
+    char key[sizeof "host " + TOKEN_NAME_BYTES_MAX];
+    const struct health_kind awaited = {key, HEALTH_OK, "A HOST IS AWAITED", "In five minutes that is a warning."};
+    const struct health_kind troubled = {key, HEALTH_WARNING, "A HOST IS IN TROUBLE", HOST_RETIRE};
+    const struct health_kind silent = {key, HEALTH_WARNING, "A HOST HAS STOPPED FOLLOWING",
+                                       "It gets no new bans or unbans. " HOST_RETIRE};
+    (void)snprintf(key, sizeof key, "host %s", name);
+    json_t *trouble =
+        health->trouble[0] == '\0'
+            ? health_add(troubles, awaited,
+                         "%s has not asked for the list since its set-up, or since the member has started", name)
+            : health_add(troubles, strcmp(health->state, "silent") == 0 ? silent : troubled, "%s %s", name,
+                         health->trouble);
+    health_fill(health_label(health->cause, trouble), "HOST", name);
+}
+
+void host_records_judge(struct http *http, json_t *names, json_t *troubles) {
+    struct host_row *rows = calloc(TOKENS_MAX, sizeof *rows);
+    CHECK(rows != NULL);
+    for (size_t i = 0, count = host_rows_gather(http, rows); i < count; i++) {
+        const struct host_health health = host_row_judge(http, &rows[i]);
+        MUST(json_object_set_new(names, rows[i].token->name, json_true()));
+        if (health.cause != NULL) host_health_add(&health, rows[i].token->name, troubles);
+    }
+    free(rows);
 }

@@ -6,6 +6,8 @@
 #ifndef HTTP_HOST_RECORDS_H
 #define HTTP_HOST_RECORDS_H
 
+#include <jansson.h>
+
 #include "http/followers.h"
 
 struct host_record {
@@ -45,8 +47,9 @@ bool host_records_may_return(const struct http *http, const struct api_token *to
 bool host_records_is_elsewhere(const struct request *request, const struct api_token *token, uint64_t machine,
                                const char *const *addresses, size_t count);
 
-/* GET /v1/hosts, and its answer. */
-void host_records_put(struct text *text, struct http *http);
+/* Adds every host's name to the object, and their troubles to the list. */
+void host_records_judge(struct http *http, json_t *names, json_t *troubles);
+/* GET /v1/hosts */
 void host_records_handle(struct request *request);
 
 #endif

@@ -5,6 +5,7 @@
 #include "api/render.h"
 #include "base/num.h"
 #include "http/clock.h"
+#include "http/health_list.h"
 #include "http/metrics.h"
 #include "http/resource.h"
 
@@ -71,7 +72,7 @@ void reads_handle_metrics(struct request *request) {
     struct text text = {0};
     http_look_at_all(http, &situation);
     metrics_put(&text, http_replica(http), http_now(http), http_metrics(http), &situation.upkeep.kept);
-    causes_put_metrics(&text, &situation);
+    health_list_put_metrics(&text, http, &situation);
     metrics_put_versions(&text, http_replica(http), http_backend(http));
     metrics_put_topics(&text, http_replica(http), stances_objectors(http));
     stances_put_metrics(&text, http);

@@ -3,6 +3,7 @@
 #include "http/arguments.h"
 #include "http/clock.h"
 #include "http/contents.h"
+#include "http/health_list.h"
 #include "http/resource.h"
 
 /* clang-format off */
@@ -159,7 +160,7 @@ const struct route routes[] = {
 
     /* This member. */
     {"GET", "/v1/status", ROLE_READ, .handle = status_handle, .is_volatile = true},
-    {"GET", "/v1/health", ROLE_READ, .handle = status_handle_health, .is_volatile = true},
+    {"GET", "/v1/health", ROLE_READ, .handle = health_list_handle, .is_volatile = true},
     {"POST", "/v1/reload", ROLE_ADMIN, .handle = status_handle_reload, .is_volatile = true, .worst_disk = HTTP_DISK_FULL},
     {"POST", "/v1/clock", ROLE_ADMIN, .handle = http_clock_handle_trust, .is_volatile = true, .worst_disk = HTTP_DISK_FULL},
     {"GET", "/v1/followers", ROLE_READ, .handle = followers_handle, .is_volatile = true},

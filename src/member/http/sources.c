@@ -7,6 +7,7 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "crypto/sha256.h"
+#include "health/troubles.h"
 #include "http/state.h"
 #include "text/array.h"
 #include "wire/field.h"
@@ -265,7 +266,7 @@ static void sources_put_row(struct text *text, const struct source_row *row, uin
     text_put_text(text, "}");
 }
 
-void sources_put(struct text *text, struct http *http) {
+static void sources_put(struct text *text, struct http *http) {
     const struct sightings *record = http->hosts.fleet.record;
     struct source_rows rows = sources_rows(http);
     text_put_text(text, "{\"sources\": [");
@@ -301,6 +302,21 @@ void sources_look(struct http *http, struct situation *situation) {
             situation->stale.entries = page->last.support.entries;
             situation->stale.why = list->failure[0] != '\0' ? list->failure : "it has not been fetched for two days";
         }
+}
+
+void sources_judge(struct http *http, json_t *troubles) {
+    static const struct health_kind kind = {
+        "list_stale", HEALTH_WARNING, "A FEED HAS STOPPED",
+        "See why: credimus source list MEMBER_DIR. If it is retired: credimus source remove MEMBER_DIR FEED"};
+    if (health_has(troubles, kind.key)) return;
+    struct source_rows rows = sources_rows(http);
+    for (size_t i = 0; i < rows.count; i++) {
+        const struct source_row *row = &rows.at[i];
+        if (row->page == NULL || sources_state_of(row, sources_now_s(http)) != SOURCE_STALE) continue;
+        json_t *trouble = health_add(troubles, kind, "%s has not run well for days", row->name);
+        health_fill(health_label("feed_stopped", trouble), "FEED", row->name);
+    }
+    free(rows.at);
 }
 
 /* Metrics. */

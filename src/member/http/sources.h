@@ -6,6 +6,8 @@
 #ifndef HTTP_SOURCES_H
 #define HTTP_SOURCES_H
 
+#include <jansson.h>
+
 #include "http/router.h"
 #include "sightings/source_book.h"
 
@@ -30,8 +32,8 @@ struct sources {
 
 /* GET /v1/sources */
 void sources_handle_list(struct request *request);
-/* Its answer, with the reports as they were last counted. */
-void sources_put(struct text *text, struct http *http);
+/* Adds the feeds that have stopped, unless one of their lists is a trouble already. */
+void sources_judge(struct http *http, json_t *troubles);
 /* POST /v1/topics/{topic}/sources */
 void sources_handle_run(struct request *request);
 void sources_put_metrics(struct text *text, struct http *http);

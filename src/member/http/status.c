@@ -1,14 +1,11 @@
 /* The status of a member: its heights, peers, lanes, partition level and what is wrong with it. */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "api/awaited.h"
 #include "api/jury.h"
 #include "api/proposal.h"
 #include "api/render.h"
 #include "api/room.h"
-#include "base/check.h"
-#include "health/member_health.h"
 #include "http/resource.h"
 #include "http/state.h"
 #include "verifier/support.h"
@@ -195,47 +192,17 @@ static void status_put(struct text *text, const struct index *index, const struc
     status_put_counters(text, &status.counters);
 }
 
-static void status_put_whole(struct text *text, struct http *http) {
-    struct situation situation;
-    http_look_at_all(http, &situation);
-    status_put(text, http_index(http), &situation, &situation.upkeep.kept, http_backend(http));
+void status_put_whole(struct text *text, struct http *http, const struct situation *situation) {
+    status_put(text, http_index(http), situation, &situation->upkeep.kept, http_backend(http));
     http_put_stale(http, text);
     text_put_text(text, "}\n");
 }
 
 void status_handle(struct request *request) {
+    struct situation situation;
     struct text text = {0};
-    status_put_whole(&text, request->http);
-    answer_json(request, MHD_HTTP_OK, &text);
-}
-
-static json_t *status_read_own(struct http *http, void (*put)(struct text *text, struct http *http)) {
-    struct text text = {0};
-    put(&text, http);
-    json_t *answer = json_loadb(text.data, text.bytes, 0, NULL);
-    text_free(&text);
-    return answer;
-}
-
-/* The member judges its own answers just as `credimus status` does. */
-void status_handle_health(struct request *request) {
-    struct http *http = request->http;
-    struct member_answers answers = {.status = status_read_own(http, status_put_whole)};
-    struct text text = {.failed = answers.status == NULL};
-    if (fleet_load(&http->hosts.fleet)) {
-        answers.hosts = status_read_own(http, host_records_put);
-        answers.sources = status_read_own(http, sources_put);
-    }
-    json_t *troubles = json_array();
-    member_health_judge(&answers, NULL, "", troubles);
-    json_t *health = health_json(troubles);
-    char *written = json_dumps(health, 0);
-    CHECK(written != NULL);
-    text_put_text(&text, written);
-    free(written);
-    json_decref(health);
-    json_decref(troubles);
-    member_answers_free(&answers);
+    http_look_at_all(request->http, &situation);
+    status_put_whole(&text, request->http, &situation);
     answer_json(request, MHD_HTTP_OK, &text);
 }
 

@@ -1,0 +1,157 @@
+#include "http/health_list.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "client/connection.h"
+#include "health/member_health.h"
+#include "health/remedies.h"
+#include "http/resource.h"
+#include "http/state.h"
+
+enum { HEALTH_LIST_TEXT_BYTES = 256 };
+
+/* Partners. */
+
+static void health_list_add_pause(const json_t *status, json_t *troubles) {
+    char until[MEMBER_HEALTH_PAUSE_BYTES], title[MEMBER_HEALTH_PAUSE_BYTES + 32];
+    const struct health_kind kind = {"no_quorum", HEALTH_WARNING, title,
+                                     "Start them, or see why there is no connection: credimus config check --peers"};
+    if (!member_health_is_paused(status, until)) return;
+    (void)snprintf(title, sizeof title, "CERTIFICATES PAUSE %s", until);
+    health_label("certificates_pause", health_add(troubles, kind,
+               "this may be a partition, so a certificate takes %s of the members; reports still count",
+               reply_text(status, "threshold", "?")));
+}
+
+static void health_list_add_partners(const json_t *status, json_t *troubles) {
+    static const struct health_kind kind = {"no_quorum", HEALTH_WARNING, "A PARTNER IS AWAY",
+                             "The group goes on. To see why there is no connection: credimus config check --peers"};
+    const json_t *away = json_object_get(status, "unreachable");
+    if (json_array_size(away) == 0 || health_has(troubles, kind.key)) return;
+    health_label("partner_away", health_add(troubles, kind, "%s%s", reply_text(json_array_get(away, 0), "name", "?"),
+        json_array_size(away) > 1 ? " and others are not heard" : " is not heard"));
+}
+
+/* Juries. */
+
+/* Ballots can't tell a broken model from a majority that has drifted, nor a late member from one that others have hurried. */
+static void health_list_add_juror(const char *topic, const json_t *juror, bool is_self, json_t *troubles) {
+    static const struct {
+        const char *cause, *titles[2], *next;
+    } kinds[] = {
+        {"juror_contradicts", {"A PARTNER CONTRADICTS A JURY", "THIS MEMBER CONTRADICTS A JURY"},
+         "Either side may be right: one model may be broken or have its classes swapped, or the majority may have drifted together. "
+         "The true answers to some of these cases tell which. To see the ballots: credimus export MEMBER_DIR --topic TOPIC --format ballots"},
+        {"juror_silent", {"A PARTNER IS SILENT IN A JURY", "THIS MEMBER IS SILENT IN A JURY"},
+         "It may only be late, since the others' ballots start the window; then propose a longer --window. "
+         "Otherwise the job that casts its ballots has stopped. To see what it has missed: credimus members MEMBER_DIR"}};
+    char key[HEALTH_LIST_TEXT_BYTES];
+    const char *warning = reply_text(juror, "warning", NULL), *name = reply_text(juror, "name", "?");
+    if (warning == NULL) return;
+    const size_t k = strcmp(warning, "silent") == 0;
+    (void)snprintf(key, sizeof key, "jury %.100s %.100s", topic, name);
+    json_t *trouble = health_add(troubles, (struct health_kind){key, HEALTH_WARNING, kinds[k].titles[is_self], kinds[k].next},
+                                 "in the jury %s, %s %s", topic, name, reply_text(juror, "detail", "?"));
+    health_fill(health_label(kinds[k].cause, trouble), "TOPIC", topic);
+}
+
+static void health_list_add_stall(const char *topic, const json_t *jury, json_t *troubles) {
+    char key[HEALTH_LIST_TEXT_BYTES], line[REMEDIES_LINE_BYTES];
+    const struct health_kind kind = {key, HEALTH_WARNING, "CASES ARE STALLED IN A JURY",
+        "No table has them yet. See whether those members still cast ballots, and have the same cases. "
+        "To have such cases sealed as undecided: credimus topic propose MEMBER_DIR TOPIC --deadline 1d"};
+    const json_t *jurors = json_object_get(jury, "members");
+    const long long stalled = reply_whole(jury, "stalled");
+    if (stalled == 0) return;
+    json_t *awaited = json_array();
+    for (size_t m = 0; m < json_array_size(jurors); m++)
+        if (reply_whole(json_array_get(jurors, m), "stalled") > 0) MUST(json_array_append(awaited, json_array_get(jurors, m)));
+    json_t *cause = json_pack("{s:o, s:o}", "members", awaited, "detail",
+        json_sprintf("%lld case%s lacked a quorum for over a window", stalled, stalled == 1 ? " has" : "s have"));
+    (void)snprintf(key, sizeof key, "jury %.100s", topic);
+    json_t *trouble = health_add(troubles, kind, "%s", remedies_describe(key, cause, "waiting for", line));
+    health_fill(health_label("jury_stalled", trouble), "TOPIC", topic);
+    json_decref(cause);
+}
+
+static void health_list_add_jury(const json_t *jury, uint32_t self, json_t *troubles) {
+    const json_t *jurors = json_object_get(jury, "members");
+    const char *topic = reply_text(jury, "topic", "?");
+    health_list_add_stall(topic, jury, troubles);
+    for (size_t m = 0; m < json_array_size(jurors); m++) {
+        const json_t *juror = json_array_get(jurors, m);
+        health_list_add_juror(topic, juror, reply_whole(juror, "member") == self, troubles);
+    }
+}
+
+/* The list. */
+
+/* The member's status, with the list as "troubles". NULL if memory runs out. */
+static json_t *health_list_make(struct http *http, const struct situation *situation) {
+    struct text text = {0};
+    status_put_whole(&text, http, situation);
+    json_t *status = json_loadb(text.data, text.bytes, 0, NULL);
+    text_free(&text);
+    if (status == NULL) return NULL;
+    const json_t *juries = json_object_get(status, "juries");
+    const bool has_record = fleet_load(&http->hosts.fleet);
+    json_t *troubles = json_array(), *of_hosts = json_array(), *hosts = json_object();
+    if (has_record) host_records_judge(http, hosts, of_hosts);
+    health_list_add_pause(status, troubles);
+    member_health_add_causes(status, hosts, troubles);
+    health_list_add_partners(status, troubles);
+    for (size_t i = 0; i < json_array_size(juries); i++) health_list_add_jury(json_array_get(juries, i), http->self, troubles);
+    MUST(json_array_extend(troubles, of_hosts));
+    if (has_record) sources_judge(http, troubles);
+    for (size_t i = 0; i < json_array_size(troubles); i++)
+        member_health_name_member(json_array_get(troubles, i), NULL, reply_text(status, "name", "NAME"));
+    json_decref(of_hosts);
+    json_decref(hosts);
+    MUST(json_object_set_new(status, "troubles", troubles));
+    return status;
+}
+
+void health_list_handle(struct request *request) {
+    struct situation situation;
+    http_look_at_all(request->http, &situation);
+    json_t *status = health_list_make(request->http, &situation), *health = health_json(json_object_get(status, "troubles"));
+    char *written = json_dumps(health, 0);
+    struct text text = {.failed = written == NULL};
+    if (written != NULL) text_put_text(&text, written);
+    free(written);
+    json_decref(health);
+    json_decref(status);
+    answer_json(request, MHD_HTTP_OK, &text);
+}
+
+/* Metrics. */
+
+static void health_list_put_causes(struct text *text, const json_t *list, json_t *seen) {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const char *cause = reply_text(json_array_get(list, i), "cause", "");
+        if (json_object_get(seen, cause) == NULL) text_format(text, "credimus_cause{cause=\"%s\"} 1\n", cause);
+        MUST(json_object_set_new(seen, cause, json_true()));
+    }
+}
+
+static void health_list_put_cases(struct text *text, const json_t *jury) {
+    static const char *const states[] = {"sealed", "decided", "pending", "stalled", "lapsed"};
+    for (size_t i = 0; i < sizeof states / sizeof *states && json_object_get(jury, states[i]) != NULL; i++)
+        text_format(text, "credimus_jury_cases{topic=\"%s\",state=\"%s\"} %lld\n", reply_text(jury, "topic", ""),
+                    states[i], reply_whole(jury, states[i]));
+}
+
+/* A cause keeps its series where a host's own trouble stands for it in the list. */
+void health_list_put_metrics(struct text *text, struct http *http, const struct situation *situation) {
+    json_t *status = health_list_make(http, situation), *seen = json_object();
+    const json_t *juries = json_object_get(status, "juries");
+    text->failed |= status == NULL;
+    metrics_put_head(text, "cause", "gauge", "1 for each cause that the status names.");
+    health_list_put_causes(text, json_object_get(status, "causes"), seen);
+    health_list_put_causes(text, json_object_get(status, "troubles"), seen);
+    metrics_put_head(text, "jury_cases", "gauge", "A jury's cases. The sealed include the decided, and the pending the stalled.");
+    for (size_t i = 0; i < json_array_size(juries); i++) health_list_put_cases(text, json_array_get(juries, i));
+    json_decref(seen);
+    json_decref(status);
+}
