@@ -391,7 +391,9 @@ enum status options_duration(const char *text, uint64_t *ret_us) {
     size_t bytes = strlen(text);
     const char *unit = bytes > 1 ? strchr(units, text[bytes - 1]) : NULL;
     int64_t value;
-    TRY(decimal_parse(slice_of(text, unit != NULL ? bytes - 1 : bytes), MICROSECOND_PLACES, &value));
+    const bool is_milli = bytes > 2 && strcmp(text + bytes - 2, "ms") == 0;
+    TRY(decimal_parse(slice_of(text, bytes - (unit != NULL) - is_milli),
+                      is_milli ? MICROSECOND_PLACES - 3 : MICROSECOND_PLACES, &value));
     if (value < 0) return STATUS_BAD_VALUE;
     if (unit != NULL && !num_mul_i64(value, seconds[unit - units], &value)) return STATUS_OVERFLOW;
     *ret_us = (uint64_t)value;

@@ -55,11 +55,35 @@ static void topic_print_adopted(const json_t *topic) {
     topic_print_terms(topic);
 }
 
-static void topic_print_loss(const char *name) {
-    (void)printf(
-        "  Its end drops its list or its open rounds, and a calibrated jury's tables and ballots.\n"
-        "  To keep such a table, save it first: credimus certificate MEMBER_DIR --topic %s --after 0 -o FILE\n",
-        name);
+static void topic_print_loss(const json_t *topic) {
+    const char *name = screen_name(reply_text(topic, "topic", "?"));
+    if (strcmp(reply_text(topic, "kind", "list"), "list") == 0)
+        (void)fprintf(stderr, "The end of %s drops its %lld entries, and the reports on %lld subjects.\n", name,
+                      reply_whole(topic, "listed"), reply_whole(topic, "subjects"));
+    else if (reply_whole(json_object_get(topic, "terms"), "one_in") == 0)
+        (void)fprintf(stderr, "The end of %s drops its open rounds. A sealed one is then found only by its id.\n",
+                      name);
+    else
+        (void)fprintf(
+            stderr,
+            "The end of %s drops its open cases, its tables and its ballots. A new jury of this name can't judge its sealed cases again.\n"
+            "Until a quorum has voted, you can save them: credimus certificate MEMBER_DIR --topic %s --after 0 --ballots -o FILE\n",
+            name, name);
+}
+
+static const json_t *topic_pick(const json_t *list, const char *field, const char *value) {
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (strcmp(reply_text(json_array_get(list, i), field, ""), value) == 0) return json_array_get(list, i);
+    return NULL;
+}
+
+/* `all` has the topics and the waiting proposals, one of which this proposal may stand for. */
+static void topic_warn_of_end(const json_t *all, const json_t *proposal, const char *name) {
+    const json_t *topic = topic_pick(json_object_get(all, "topics"), "topic", name);
+    const char *id = reply_text(proposal, "proposal", NULL);
+    if (id != NULL) proposal = topic_pick(json_object_get(all, "proposals"), "proposal", id);
+    if (topic != NULL && json_is_true(json_object_get(proposal, "end")) && strcmp(name, TOPIC_THREATS) != 0)
+        topic_print_loss(topic);
 }
 
 static void topic_print_proposed(const json_t *proposal) {
@@ -70,10 +94,7 @@ static void topic_print_proposed(const json_t *proposal) {
                  json_array_size(votes), reply_whole(proposal, "needed"));
     topic_print_names(votes, ", ");
     (void)printf(")\n");
-    if (is_end)
-        topic_print_loss(name);
-    else
-        topic_print_terms(proposal);
+    if (!is_end) topic_print_terms(proposal);
     (void)printf("  To agree: credimus topic vote MEMBER_DIR %s %s\n", name,
                  screen_name(reply_text(proposal, "proposal", "?")));
 }
@@ -106,6 +127,11 @@ static int topic_show(const struct invocation *invocation, struct client *client
         reply_print(reply.json);
     else
         topic_print_all(reply.json, name);
+    const json_t *proposals = json_object_get(reply.json, "proposals");
+    (void)fflush(stdout);
+    for (size_t i = 0; name == NULL && !invocation->json && i < json_array_size(proposals); i++)
+        topic_warn_of_end(reply.json, json_array_get(proposals, i),
+                          reply_text(json_array_get(proposals, i), "topic", ""));
     reply_free(&reply);
     return COMMAND_DONE;
 }
@@ -138,6 +164,9 @@ static int topic_post(const struct invocation *invocation, struct client *client
     struct reply reply;
     if (json_object_get(proposal, "witnesses") != NULL && !invocation->json)
         topic_show_choices(client, invocation->arguments[1]);
+    json_t *all = invocation->json ? NULL : client_peek(client, "/v1/topics");
+    topic_warn_of_end(all, proposal, invocation->arguments[1]);
+    json_decref(all);
     (void)snprintf(path, sizeof path, "/v1/topics/%s/proposals", invocation->arguments[1]);
     int code = evidence_post(client, path, proposal, &reply);
     if (code != COMMAND_DONE) return code;

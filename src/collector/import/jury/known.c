@@ -131,7 +131,7 @@ void known_warn_of_shift(const struct known_terms *terms, struct credimus_doubt 
             : json_sprintf("is %s of %s", finding.code == CREDIMUS_DOUBT_SURER ? "surer" : "less sure", answer);
     known_warn(
         warnings,
-        "the new cases look unlike the known ones: %s %s. The bound holds only for like cases, so bring recent known answers, scored by the same model",
+        "the new cases look unlike the known ones: %s %s. The bound holds only for like cases. If the known answers are this model's latest, decide by a sample: credimus spot-check",
         name, json_string_value(how));
     json_decref(how);
 }

@@ -76,7 +76,7 @@ static enum status scores_take_judge(struct evidence_row *row, struct heading he
     if (count < layout->count && layout->count > 2)
         return blame_line(
             ret_blame, row->record->line, STATUS_MISSING,
-            "beside \"%.*s\" there is no column of numbers for the class \"%.60s\"; if it has another name, add --map 'NAME=%.60s'",
+            "beside \"%.*s\" there is no column of numbers for the class \"%.60s\"; if it has another name, add --map 'NAME=%.60s'; if the model lacks it, give it a column with probability 0",
             (int)row->record->names[leader].bytes, (const char *)row->record->names[leader].data,
             (const char *)layout->names[missing].data, (const char *)layout->names[missing].data);
     enum layout_shape shape = count < layout->count ? LAYOUT_ONE_OF_TWO : LAYOUT_COLUMNS;
