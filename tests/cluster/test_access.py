@@ -3,6 +3,7 @@
 import base64
 import hashlib
 import http.client
+import itertools
 import json
 import pathlib
 import re
@@ -25,6 +26,10 @@ READS_WITH_A_BODY = {"/v1/lookup", "/v1/topics/{topic}/lookup", "/v1/topics/{top
 FOR_WRITERS = {"/v1/questions", "/v1/evidence", "/v1/retract", "/v1/close", "/v1/hosts/{host}/retract",
                "/v1/topics/{topic}/sources", "/v1/topics/{topic}/unblocks"}
 FOR_HOSTS = {"/v1/topics/{topic}/sightings", "/v1/topics/{topic}/unbans"}
+LIMITED = re.compile(
+    r"/v1/(evidence|retract|topics|juries|status|verdicts|genesis|successors|handovers/.*|token"
+    r"|certificates/\{question\}|questions/\{question\}(/evidence|/history)?|topics/\{topic\}"
+    r"(/(reports|lookup|question|rounds|current|cases|table|certificate|list|witnesses|objections|entries|moves))?)")
 
 
 def all_routes() -> list[tuple[str, str]]:
@@ -198,7 +203,7 @@ def tokens_are_listed_and_never_stored(cluster: Cluster) -> None:
         (2, "--role", "add", "new"),
         (2, "token file", "add", "token-read", "--role", "read"),
         (2, "lower-case", "add", "A\n", "--role", "read"),
-        (2, "need --role list", "add", "new", "--role", "read", "--topics", "threats"),
+        (2, "need --role list", "add", "new", "--role", "admin", "--topics", "threats"),
         (2, "names of topics", "add", "new", "--role", "list", "--topics", "threats,"),
         (2, "next 100 years", "add", "new", "--role", "read", "--expires", "2001-01-01T00:00:00Z"),
         (1, "already exists", "add", "new", "--role", "read", "-o", cluster.genesis),
@@ -319,6 +324,41 @@ def a_flood_is_added_up_and_revocations_outlast_a_restore(cluster: Cluster) -> N
     assert [call(member, "/v1/token", token)[0] for token in (kept, dropped)] == [200, 401]
 
 
+def a_limited_token_reaches_only_its_topics(cluster: Cluster) -> None:
+    member = cluster.members[0]
+    cluster.run("topic", "propose", member.directory, "inner", "--lifetime", "9d")
+    assert tell(member, member.token, "ours.example", topic="other")[0] == 200
+    ours, theirs = (member.get(f"/v1/topics/{topic}/lookup?subject={subject}.example")["subjects"][0]["question"]
+                    for topic, subject in (("other", "ours"), ("inner", "listed")))
+    member.show(theirs)  # so that it is cached
+    tokens = {role: add(cluster, f"only-{role}", role, "--topics", "other") for role in ("read", "write")}
+    for (method, route), (role, token) in itertools.product(all_routes(), tokens.items()):
+        if not (needed := needed_for(method, route)):
+            continue
+        answers = []
+        for topic, question in (("other", ours), ("inner", theirs), ("absent", "0" * 32)):
+            path = re.sub(r"\{.*?\}", "0", route.replace("{topic}", topic).replace("{question}", question))
+            query = f"?after=start&topic={topic}" if route == "/v1/verdicts" else ""
+            code, text = call(member, path + query, token, method, None if method == "GET" else b"")
+            answers.append((code, text.replace(path, "")))
+            assert not re.search("inner|judges|threats|listed.example", answers[-1][1]), (path, text)
+        is_open = LIMITED.fullmatch(route) and may(role, needed)
+        assert (answers[0][0] != 403) == bool(is_open), (method, route, answers[0])
+        if re.search(r"\{topic|\{question|verdicts", route):
+            assert answers[1] == answers[2] and answers[1][0] in (403, 404), (route, answers)
+    assert call(member, f"/v1/questions/{ours}", token)[0] == 200
+    assert call(member, f"/v1/questions/{theirs}?read=local", token, headers={})[0] == 404
+    assert call(member, "/v1/verdicts?after=start", token)[0] == 403
+    for i, stray in enumerate(({"topic": "inner", "subject": "listed.example"}, {"question": theirs})):
+        for route, more in (("evidence", {"llr": 3}), ("retract", {})):
+            items = [{"topic": "other", "subject": f"n{i}.example"}, stray]
+            body = json.dumps([item | more | {"observation": "our-honeypot"} for item in items]).encode()
+            for query, accepted in (("dry_run=true", 0), ("atomic=true", 0), ("atomic=false&ack=committed", 1)):
+                code, text = call(member, f"/v1/{route}?{query}", token, "POST", body)
+                assert (code, json.loads(text)["accepted"]) == (403, accepted), text
+    assert any(line.get("reason") == "topic" and line["token"] == "only-write" for line in audit(cluster))
+
+
 def main() -> None:
     with Cluster(4) as cluster:
         cluster.damages = True
@@ -331,6 +371,9 @@ def main() -> None:
         the_audit_log_says_who_wrote_what(cluster)
         requests_under_way_end_with_their_tokens(cluster)
         a_flood_is_added_up_and_revocations_outlast_a_restore(cluster)
+    with Cluster(4) as cluster:
+        fill(cluster)
+        a_limited_token_reaches_only_its_topics(cluster)
 
 
 if __name__ == "__main__":

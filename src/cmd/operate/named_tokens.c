@@ -86,8 +86,8 @@ enum {
 static const struct option_spec token_add_options[] = {
     {"role", "list|own|read|report|report,list|report,own|enrol|write|admin", "what it may do; required", 0},
     {"expires", "TIME", "when it stops working, like 90d or 2027-01-01T00:00:00Z (default: never)", 0},
-    {"topics", "A,B",
-     "for the roles list and report: only these topics (default: any for list, " TOPIC_THREATS " for report)", 0},
+    {"topics", "A,B", "for any role but admin: only these topics (default: any, but " TOPIC_THREATS " for report)",
+     0},
     {"tlp", "green|amber|amber+strict|red",
      "for the role list: the strictest marking that it may see (default green)", 0},
     {"output", "FILE", "write the token to this new file, with mode 0600, instead of printing it", 'o'},
@@ -120,11 +120,11 @@ static int token_take_expiry(const struct invocation *invocation, struct api_tok
 static int token_take_scope(const struct invocation *invocation, struct api_token *token) {
     const char *rest = option_text(invocation, OPTION_TOPICS, token->role == ROLE_REPORT ? TOPIC_THREATS : NULL),
                *marking;
-    if ((!token_has_scope(token) && rest != NULL) ||
+    if ((token->role == ROLE_ADMIN && rest != NULL) ||
         (!token_has_marking(token) && option_given(invocation, OPTION_TLP)))
         return command_misuse(
             invocation,
-            "--topics and --tlp need --role list; report takes only --topics, and the other roles see everything");
+            "--topics and --tlp need --role list; read, report and write take only --topics, and admin sees everything");
     int code = option_word(invocation, OPTION_TLP, marking_names, marking_names[MARKING_GREEN], &marking);
     while (code == COMMAND_DONE && marking_names[token->marking] != marking) token->marking++;
     while (code == COMMAND_DONE && rest != NULL) {

@@ -73,8 +73,9 @@ static const char *token_file_take_token(json_t *json, struct api_token *token, 
     if (line != NULL && bytes_from_hex(slice_of_text(line), token->enrolled_by, TOKEN_LINE_BYTES) != STATUS_OK)
         return "enrolled_by";
     if (topics == NULL) return token->role == ROLE_REPORT ? "topics" : NULL;
-    return token_has_scope(token) && config_take_topics(topics, &token->topics) && token->topics.count > 0 ? NULL
-                                                                                                           : "topics";
+    return token->role != ROLE_ADMIN && config_take_topics(topics, &token->topics) && token->topics.count > 0
+               ? NULL
+               : "topics";
 }
 
 static enum status token_file_take_all(const char *path, json_t *json, struct token_table *table,
@@ -173,6 +174,8 @@ enum status token_file_save(const char *path, const struct token_table *table, s
         json_t *token = token_file_describe(&table->at[i]);
         bytes_to_hex(table->at[i].hash.bytes, HASH_BYTES, hash);
         MUST(json_object_set_new(token, "sha256", json_string(hash)));
+        /* Releases up to 0.6.0 refuse a file with a limited token. Revoking it must make the file usable for them again. */
+        if (token_is_limited(&table->at[i]) && table->at[i].revoked_us != 0) MUST(json_object_del(token, "topics"));
         MUST(json_array_append_new(tokens, token));
         if (token_file_needs_version_2(&table->at[i])) version = TOKEN_FILE_VERSION;
     }

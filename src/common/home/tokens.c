@@ -29,6 +29,12 @@ bool token_may(const struct api_token *token, enum role needed) {
            (needed == ROLE_OWN && token->has_own_too);
 }
 
+bool token_topics_admit(const struct token_topics *topics, struct slice topic) {
+    for (uint32_t i = 0; i < topics->count; i++)
+        if (slice_equal(slice_of_text(topics->names[i]), topic)) return true;
+    return topics->count == 0;
+}
+
 enum token_state token_state_at(const struct api_token *token, uint64_t now_us) {
     if (token->revoked_us != 0) return TOKEN_REVOKED;
     return token->expires_us != 0 && token->expires_us <= now_us ? TOKEN_EXPIRED : TOKEN_VALID;

@@ -22,6 +22,9 @@ struct token_topics {
     char names[TOKEN_TOPICS_MAX][TOPIC_NAME_BYTES_MAX + 1];
 };
 
+/* Whether the topic is among them, or there are none. */
+bool token_topics_admit(const struct token_topics *topics, struct slice topic);
+
 /* What a token of ROLE_REPORT may have banned. Zeros are those of a token that 0.3.0 has made. */
 struct token_bounds {
     bool only_addresses; /* single ones, and /64s */
@@ -42,13 +45,13 @@ struct api_token {
     char name[TOKEN_NAME_BYTES_MAX + 1];
     enum role role;
     uint64_t created_us;
-    uint64_t expires_us; /* 0: never */
-    uint64_t revoked_us; /* 0: it is not */
-    bool has_list_too;   /* of ROLE_REPORT */
-    bool has_own_too;    /* likewise, and only with the former */
+    uint64_t expires_us;        /* 0: never */
+    uint64_t revoked_us;        /* 0: it is not */
+    bool has_list_too;          /* of ROLE_REPORT */
+    bool has_own_too;           /* likewise, and only with the former */
+    struct token_topics topics; /* none: any, which ROLE_REPORT never has and ROLE_ADMIN always */
     /* Only for ROLE_LIST, ROLE_OWN, ROLE_REPORT and ROLE_ENROL. */
-    enum marking marking;       /* the strictest that it may see */
-    struct token_topics topics; /* none: any, which ROLE_REPORT never has */
+    enum marking marking; /* the strictest that it may see */
     struct token_bounds bounds;
     bool is_enrolled;
     uint8_t enrolled_by[TOKEN_LINE_BYTES]; /* the beginning of that token's hash, since its name is used again */
@@ -65,6 +68,10 @@ bool token_may(const struct api_token *token, enum role needed);
 static inline bool token_has_scope(const struct api_token *token) {
     return token->role == ROLE_LIST || token->role == ROLE_OWN || token->role == ROLE_ENROL ||
            token->role == ROLE_REPORT;
+}
+/* Whether it reads or writes only its topics, of any kind. */
+static inline bool token_is_limited(const struct api_token *token) {
+    return !token_has_scope(token) && token->topics.count > 0;
 }
 static inline bool token_has_marking(const struct api_token *token) {
     return token->role == ROLE_LIST || token->role == ROLE_OWN || token->role == ROLE_ENROL || token->has_list_too;

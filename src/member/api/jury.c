@@ -96,11 +96,12 @@ static void jury_put_one(struct text *text, const struct machine *machine, const
     text_put_text(text, "]}");
 }
 
-void jury_put_all(struct text *text, const struct machine *machine) {
+void jury_put_all(struct text *text, const struct machine *machine, const struct token_topics *topics) {
     const char *before = "";
     text_put_text(text, "[");
     for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);) {
         if (machine_roster(machine)->rules < RULES_CALIBRATED || !topic_is_jury(&topic.record.terms)) continue;
+        if (!token_topics_admit(topics, topic.record.name)) continue;
         text_put_text(text, before);
         jury_put_one(text, machine, &topic.record);
         before = ", ";

@@ -2,6 +2,7 @@
 #ifndef API_JURY_H
 #define API_JURY_H
 
+#include "home/tokens.h"
 #include "machine/jury_reads.h"
 #include "text/text.h"
 
@@ -12,7 +13,7 @@ void jury_put_ballots(struct text *text, const struct roster *roster, const stru
                       const struct docket_entry *entry);
 /* The same for an open case. */
 void jury_put_open_ballots(struct text *text, const struct machine *machine, const struct record_belief *belief);
-/* An array of all juries, each with its members' records and warnings. Empty before RULES_CALIBRATED. */
-void jury_put_all(struct text *text, const struct machine *machine);
+/* An array of the juries among these topics, each with its members' records and warnings. Empty before RULES_CALIBRATED. */
+void jury_put_all(struct text *text, const struct machine *machine, const struct token_topics *topics);
 
 #endif

@@ -7,6 +7,7 @@
 #ifndef API_TOPIC_H
 #define API_TOPIC_H
 
+#include "home/tokens.h"
 #include "machine/topic_reads.h"
 #include "text/json.h"
 
@@ -42,7 +43,7 @@ bool topic_warning(const struct machine *machine, const struct topic_terms *term
 /* , "witnesses_wanted" and "withstands", of a list that has witnesses. */
 void topic_render_witnesses(struct text *text, const struct machine_topic *topic);
 void topic_render(struct text *text, const struct machine *machine, const struct machine_topic *topic);
-/* An array of the distinct proposals that wait, each with its voters. */
-void topic_render_proposals(struct text *text, const struct machine *machine);
+/* An array of the distinct proposals that wait on these topics, each with its voters. */
+void topic_render_proposals(struct text *text, const struct machine *machine, const struct token_topics *topics);
 
 #endif

@@ -186,6 +186,7 @@ void topic_motions_each(const struct machine *machine, topic_motion_visit *visit
 struct topic_motions {
     struct text *text;
     const struct machine *machine;
+    const struct token_topics *topics;
     size_t count;
 };
 
@@ -194,6 +195,7 @@ static void topic_render_proposal(void *context, const struct topic_motion *moti
     struct text *text = motions->text;
     const struct roster *roster = machine_roster(motions->machine);
     uint32_t first = member_set_next(&motion->voters, 0);
+    if (!token_topics_admit(motions->topics, motion->topic.name)) return;
     text_format(text, "%s{\"proposal\": ", motions->count++ > 0 ? ", " : "");
     text_put_hex(text, motion->id.bytes, QUESTION_ID_BYTES);
     text_put_text(text, ", \"topic\": ");
@@ -207,8 +209,8 @@ static void topic_render_proposal(void *context, const struct topic_motion *moti
     text_format(text, "], \"needed\": %" PRIu32 "}", quorum_size(roster_heads(roster), roster->threshold));
 }
 
-void topic_render_proposals(struct text *text, const struct machine *machine) {
+void topic_render_proposals(struct text *text, const struct machine *machine, const struct token_topics *topics) {
     text_put_text(text, "[");
-    topic_motions_each(machine, topic_render_proposal, &(struct topic_motions){text, machine, 0});
+    topic_motions_each(machine, topic_render_proposal, &(struct topic_motions){text, machine, topics, 0});
     text_put_text(text, "]");
 }

@@ -89,6 +89,7 @@ static enum status access_rule(struct request *request, struct access_ruling *ru
     if (request->route->role == ROLE_NONE) return STATUS_OK;
     const struct api_token *token = caller_identify(request);
     request->caller.is_watched = token != NULL && !request->caller.has_file;
+    if (token != NULL && token_is_limited(token)) request->caller.topics = token->topics;
     if (token != NULL) return access_rule_on_token(request, token, ruling, ret_refusal);
     ruling->reason = head_value(request, MHD_HTTP_HEADER_AUTHORIZATION) != NULL ? "unknown token" : "no token";
     enum status status = access_check_stranger(request, ret_refusal);
@@ -100,10 +101,7 @@ static enum status access_rule(struct request *request, struct access_ruling *ru
 
 static bool access_has_topic(const struct request *request, const struct access_ruling *ruling) {
     struct machine_topic topic;
-    bool is_named = ruling->topics->count == 0;
-    for (uint32_t i = 0; i < ruling->topics->count; i++)
-        is_named |= strcmp(ruling->topics->names[i], request->topic) == 0;
-    return is_named &&
+    return token_topics_admit(ruling->topics, slice_of_text(request->topic)) &&
            machine_find_topic(http_machine(request->http), slice_of_text(request->topic), &topic) == STATUS_OK &&
            topic_is_list(&topic.record.terms) &&
            (request->route->role == ROLE_REPORT || topic.record.terms.marking <= ruling->marking);
@@ -132,6 +130,28 @@ static enum status access_rule_on_topic(const struct request *request, struct ac
                        request->caller.name);
 }
 
+/* A question of another topic looks like one that does not exist. */
+static enum status access_rule_on_question(const struct request *request, struct refusal *ret_refusal) {
+    struct index_question question;
+    const struct token_topics *topics = &request->caller.topics;
+    if (topics->count == 0 || request->route->scope != SCOPE_QUESTION) return STATUS_OK;
+    if (index_look(request->http->index, &request->id, &question) &&
+        token_topics_admit(topics, question.belief.topic))
+        return STATUS_OK;
+    return refusal_of(ret_refusal, follow_is_whole(request->http->index) ? STATUS_UNKNOWN_QUESTION : STATUS_BUSY,
+                      NULL);
+}
+
+enum status access_check_topic(const struct request *request, struct slice topic, struct refusal *ret_refusal) {
+    if (token_topics_admit(&request->caller.topics, topic)) return STATUS_OK;
+    (void)refusal_say(ret_refusal, STATUS_NOT_ALLOWED, "the token \"%s\" is limited to some topics, such as %s; %s",
+                      request->caller.name, request->caller.topics.names[0],
+                      request->route->scope == SCOPE_CLOSED ? "this request needs one that is not"
+                                                            : "name one of them");
+    caller_note_refusal(request, "topic", ret_refusal);
+    return STATUS_NOT_ALLOWED;
+}
+
 static enum status access_refuse(struct request *request, const char *reason, const struct refusal *refusal) {
     request->caller.is_watched = false;
     caller_note_refusal(request, reason, refusal);
@@ -144,15 +164,19 @@ enum status access_check(struct request *request, struct refusal *ret_refusal) {
         return access_refuse(request, ruling.reason, ret_refusal);
     request->caller.is_for_lists = ruling.is_for_lists;
     if (ruling.host != NULL) allowed_see_host(request, ruling.host);
-    return STATUS_OK;
+    return request->route->scope == SCOPE_CLOSED ? access_check_topic(request, slice_of(NULL, 0), ret_refusal)
+                                                 : STATUS_OK;
 }
 
 enum status access_check_again(struct request *request, struct refusal *ret_refusal) {
     struct access_ruling ruling = {0};
-    if (access_rule(request, &ruling, ret_refusal) == STATUS_OK &&
-        access_rule_on_topic(request, &ruling, ret_refusal) == STATUS_OK)
-        return STATUS_OK;
-    return access_refuse(request, ruling.reason, ret_refusal);
+    if (access_rule(request, &ruling, ret_refusal) != STATUS_OK ||
+        access_rule_on_topic(request, &ruling, ret_refusal) != STATUS_OK)
+        return access_refuse(request, ruling.reason, ret_refusal);
+    if (request->is_answered) return STATUS_OK;
+    if (request->route->scope == SCOPE_TOPIC)
+        return access_check_topic(request, slice_of_text(request->topic), ret_refusal);
+    return access_rule_on_question(request, ret_refusal);
 }
 
 bool access_holds(struct request *request) {

@@ -339,7 +339,7 @@ void dockets_handle_cases(struct request *request) {
 void dockets_handle_juries(struct request *request) {
     struct text text = {0};
     text_put_text(&text, "{\"juries\": ");
-    jury_put_all(&text, http_machine(request->http));
+    jury_put_all(&text, http_machine(request->http), &request->caller.topics);
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
 }

@@ -19,18 +19,21 @@ static void health_list_add_pause(const json_t *status, json_t *troubles) {
                                      "Start them, or see why there is no connection: credimus config check --peers"};
     if (!member_health_is_paused(status, until)) return;
     (void)snprintf(title, sizeof title, "CERTIFICATES PAUSE %s", until);
-    health_label("certificates_pause", health_add(troubles, kind,
-               "this may be a partition, so a certificate takes %s of the members; reports still count",
-               reply_text(status, "threshold", "?")));
+    health_label("certificates_pause",
+                 health_add(troubles, kind,
+                            "this may be a partition, so a certificate takes %s of the members; reports still count",
+                            reply_text(status, "threshold", "?")));
 }
 
 static void health_list_add_partners(const json_t *status, json_t *troubles) {
-    static const struct health_kind kind = {"no_quorum", HEALTH_WARNING, "A PARTNER IS AWAY",
-                             "The group goes on. To see why there is no connection: credimus config check --peers"};
+    static const struct health_kind kind = {
+        "no_quorum", HEALTH_WARNING, "A PARTNER IS AWAY",
+        "The group goes on. To see why there is no connection: credimus config check --peers"};
     const json_t *away = json_object_get(status, "unreachable");
     if (json_array_size(away) == 0 || health_has(troubles, kind.key)) return;
-    health_label("partner_away", health_add(troubles, kind, "%s%s", reply_text(json_array_get(away, 0), "name", "?"),
-        json_array_size(away) > 1 ? " and others are not heard" : " is not heard"));
+    health_label("partner_away",
+                 health_add(troubles, kind, "%s%s", reply_text(json_array_get(away, 0), "name", "?"),
+                            json_array_size(away) > 1 ? " and others are not heard" : " is not heard"));
 }
 
 /* Juries. */
@@ -40,10 +43,12 @@ static void health_list_add_juror(const char *topic, const json_t *juror, bool i
     static const struct {
         const char *cause, *titles[2], *next;
     } kinds[] = {
-        {"juror_contradicts", {"A PARTNER CONTRADICTS A JURY", "THIS MEMBER CONTRADICTS A JURY"},
+        {"juror_contradicts",
+         {"A PARTNER CONTRADICTS A JURY", "THIS MEMBER CONTRADICTS A JURY"},
          "Either side may be right: one model may be broken or have its classes swapped, or the majority may have drifted together. "
          "The true answers to some of these cases tell which. To see the ballots: credimus export MEMBER_DIR --topic TOPIC --format ballots"},
-        {"juror_silent", {"A PARTNER IS SILENT IN A JURY", "THIS MEMBER IS SILENT IN A JURY"},
+        {"juror_silent",
+         {"A PARTNER IS SILENT IN A JURY", "THIS MEMBER IS SILENT IN A JURY"},
          "It may only be late, since the others' ballots start the window; then propose a longer --window. "
          "Otherwise the job that casts its ballots has stopped. To see what it has missed: credimus members MEMBER_DIR"}};
     char key[HEALTH_LIST_TEXT_BYTES];
@@ -51,14 +56,16 @@ static void health_list_add_juror(const char *topic, const json_t *juror, bool i
     if (warning == NULL) return;
     const size_t k = strcmp(warning, "silent") == 0;
     (void)snprintf(key, sizeof key, "jury %.100s %.100s", topic, name);
-    json_t *trouble = health_add(troubles, (struct health_kind){key, HEALTH_WARNING, kinds[k].titles[is_self], kinds[k].next},
-                                 "in the jury %s, %s %s", topic, name, reply_text(juror, "detail", "?"));
+    json_t *trouble =
+        health_add(troubles, (struct health_kind){key, HEALTH_WARNING, kinds[k].titles[is_self], kinds[k].next},
+                   "in the jury %s, %s %s", topic, name, reply_text(juror, "detail", "?"));
     health_fill(health_label(kinds[k].cause, trouble), "TOPIC", topic);
 }
 
 static void health_list_add_stall(const char *topic, const json_t *jury, json_t *troubles) {
     char key[HEALTH_LIST_TEXT_BYTES], line[REMEDIES_LINE_BYTES];
-    const struct health_kind kind = {key, HEALTH_WARNING, "CASES ARE STALLED IN A JURY",
+    const struct health_kind kind = {
+        key, HEALTH_WARNING, "CASES ARE STALLED IN A JURY",
         "No table has them yet. See whether those members still cast ballots, and have the same cases. "
         "To have such cases sealed as undecided: credimus topic propose MEMBER_DIR TOPIC --deadline 1d"};
     const json_t *jurors = json_object_get(jury, "members");
@@ -66,8 +73,10 @@ static void health_list_add_stall(const char *topic, const json_t *jury, json_t 
     if (stalled == 0) return;
     json_t *awaited = json_array();
     for (size_t m = 0; m < json_array_size(jurors); m++)
-        if (reply_whole(json_array_get(jurors, m), "stalled") > 0) MUST(json_array_append(awaited, json_array_get(jurors, m)));
-    json_t *cause = json_pack("{s:o, s:o}", "members", awaited, "detail",
+        if (reply_whole(json_array_get(jurors, m), "stalled") > 0)
+            MUST(json_array_append(awaited, json_array_get(jurors, m)));
+    json_t *cause = json_pack(
+        "{s:o, s:o}", "members", awaited, "detail",
         json_sprintf("%lld case%s lacked a quorum for over a window", stalled, stalled == 1 ? " has" : "s have"));
     (void)snprintf(key, sizeof key, "jury %.100s", topic);
     json_t *trouble = health_add(troubles, kind, "%s", remedies_describe(key, cause, "waiting for", line));
@@ -101,7 +110,8 @@ static json_t *health_list_make(struct http *http, const struct situation *situa
     health_list_add_pause(status, troubles);
     member_health_add_causes(status, hosts, troubles);
     health_list_add_partners(status, troubles);
-    for (size_t i = 0; i < json_array_size(juries); i++) health_list_add_jury(json_array_get(juries, i), http->self, troubles);
+    for (size_t i = 0; i < json_array_size(juries); i++)
+        health_list_add_jury(json_array_get(juries, i), http->self, troubles);
     MUST(json_array_extend(troubles, of_hosts));
     if (has_record) sources_judge(http, troubles);
     for (size_t i = 0; i < json_array_size(troubles); i++)
@@ -115,7 +125,8 @@ static json_t *health_list_make(struct http *http, const struct situation *situa
 void health_list_handle(struct request *request) {
     struct situation situation;
     http_look_at_all(request->http, &situation);
-    json_t *status = health_list_make(request->http, &situation), *health = health_json(json_object_get(status, "troubles"));
+    json_t *status = health_list_make(request->http, &situation),
+           *health = health_json(json_object_get(status, "troubles"));
     char *written = json_dumps(health, 0);
     struct text text = {.failed = written == NULL};
     if (written != NULL) text_put_text(&text, written);
@@ -150,7 +161,8 @@ void health_list_put_metrics(struct text *text, struct http *http, const struct 
     metrics_put_head(text, "cause", "gauge", "1 for each cause that the status names.");
     health_list_put_causes(text, json_object_get(status, "causes"), seen);
     health_list_put_causes(text, json_object_get(status, "troubles"), seen);
-    metrics_put_head(text, "jury_cases", "gauge", "A jury's cases. The sealed include the decided, and the pending the stalled.");
+    metrics_put_head(text, "jury_cases", "gauge",
+                     "A jury's cases. The sealed include the decided, and the pending the stalled.");
     for (size_t i = 0; i < json_array_size(juries); i++) health_list_put_cases(text, json_array_get(juries, i));
     json_decref(seen);
     json_decref(status);

@@ -131,6 +131,7 @@ struct caller {
     char name[TOKEN_NAME_BYTES_MAX + 1]; /* empty: none that is known */
     bool has_file;                       /* it is that of a token file */
     bool is_for_lists;                   /* it may use only lists */
+    struct token_topics topics;          /* of a token that reads or writes only these; otherwise none */
     bool is_watched; /* it was admitted by a named token or to a public list, which may end at any time */
 };
 
@@ -265,6 +266,9 @@ const char *caller_spell_address(const struct request *request, char ret_text[IN
 enum status access_check(struct request *request, struct refusal *ret_refusal) MUST_USE;
 /* and, once keys and arguments are read or whenever time has passed, whether it may have what it asks for. */
 enum status access_check_again(struct request *request, struct refusal *ret_refusal) MUST_USE;
+/* Refuses a limited token for any topic but its own, and for none. */
+enum status access_check_topic(const struct request *request, struct slice topic,
+                               struct refusal *ret_refusal) MUST_USE;
 enum status access_check_rate(struct request *request, struct refusal *ret_refusal) MUST_USE;
 /* Whether it shows signs of a proxy, or comes from a local service. */
 bool access_may_be_proxied(const struct request *request);

@@ -27,6 +27,15 @@ struct route_argument {
 
 enum { ROUTE_KEYS_MAX = 2, ROUTE_ARGUMENTS_MAX = 12 };
 
+/* What a route has for a token that reads or writes only some topics. */
+enum route_scope {
+    SCOPE_CLOSED,
+    SCOPE_TOPIC,    /* one topic, which the request names */
+    SCOPE_QUESTION, /* one question, which may be of a topic */
+    SCOPE_SIFTED,   /* its handler goes by the caller's topics */
+    SCOPE_GROUP,    /* nothing of any topic */
+};
+
 struct route {
     const char *method; /* GET answers HEAD as well */
     /* {name} is one segment; {+name} may contain slashes (RFC 6570); a final slash is optional. */
@@ -35,6 +44,7 @@ struct route {
     void (*handle)(struct request *request); /* answers it or lets it wait; a waiting read is handled again */
     route_key *keys[ROUTE_KEYS_MAX];
     struct route_argument arguments[ROUTE_ARGUMENTS_MAX];
+    enum route_scope scope;
     bool has_body;    /* a read that keeps its body until it is answered */
     bool is_volatile; /* its answers get no ETag */
     bool takes_basic; /* a read by appliances that can send a token only as a password */

@@ -143,11 +143,9 @@ static void status_put_partition(struct text *text, struct replica *replica, str
         text_format(text, ", \"outage_in_ms\": %" PRIu64, reach.outage_in_us / 1000);
 }
 
-static void status_put(struct text *text, const struct index *index, const struct situation *situation,
-                       const struct http_kept *kept, const struct http_backend *backend) {
-    static const char *const disks[] = {
-        [HTTP_DISK_ROOM] = "room", [HTTP_DISK_LOW] = "low", [HTTP_DISK_FULL] = "full"};
-    struct replica *replica = index_replica(index);
+/* What a client needs to know of its member. It tells nothing of any topic. */
+static void status_put_head(struct text *text, struct replica *replica, const struct situation *situation,
+                            const struct http_kept *kept) {
     struct machine *machine = replica_machine(replica);
     const struct roster *roster = replica_roster(replica);
     struct checkpoint checkpoint;
@@ -169,6 +167,19 @@ static void status_put(struct text *text, const struct index *index, const struc
     text_format(text, ", \"final_height\": %" PRIu64 ", \"agreed_height\": %" PRIu64, status.certified_height,
                 status.finalized_height);
     text_format(text, ", \"kept_from\": %" PRIu64 ", \"snapshot_height\": %" PRIu64, kept->from, kept->snapshot);
+    text_format(text, ", \"wall_us\": %" PRIu64 ", \"remembers_since_us\": %" PRIu64, situation->now.wall_us,
+                kept->remembers_since_us);
+}
+
+static void status_put(struct text *text, const struct index *index, const struct situation *situation,
+                       const struct http_backend *backend) {
+    static const char *const disks[] = {
+        [HTTP_DISK_ROOM] = "room", [HTTP_DISK_LOW] = "low", [HTTP_DISK_FULL] = "full"};
+    struct replica *replica = index_replica(index);
+    struct machine *machine = replica_machine(replica);
+    const struct roster *roster = replica_roster(replica);
+    const struct replica_status status = situation->status;
+    status_put_head(text, replica, situation, &situation->upkeep.kept);
     status_put_address(text, backend, status.self);
     status_put_peers(text, replica, situation->now, status.self, backend);
     status_put_lanes(text, replica);
@@ -180,20 +191,18 @@ static void status_put(struct text *text, const struct index *index, const struc
                 machine_questions_count(machine), status.outstanding, status.waiting);
     text_format(text, ", \"recovering\": %s, \"votes_from_view\": %" PRIu64 ", \"lane_closed\": %s",
                 status_bool(status.recovering), status.votes_from, status_bool(status.lane_closed));
-    text_format(text, ", \"remembers_since_us\": %" PRIu64, kept->remembers_since_us);
     text_format(text, ", \"diverged\": %s, \"disk\": \"%s\"", status_bool(status.diverged), disks[situation->disk]);
-    text_format(text, ", \"wall_us\": %" PRIu64, situation->now.wall_us);
     room_put(text, machine, roster);
     witnesses_put_lists(text, machine);
     text_put_text(text, ", \"juries\": ");
-    jury_put_all(text, machine);
+    jury_put_all(text, machine, &(struct token_topics){0});
     awaited_put(text, machine, status.self);
     causes_put(text, situation, true);
     status_put_counters(text, &status.counters);
 }
 
 void status_put_whole(struct text *text, struct http *http, const struct situation *situation) {
-    status_put(text, http_index(http), situation, &situation->upkeep.kept, http_backend(http));
+    status_put(text, http_index(http), situation, http_backend(http));
     http_put_stale(http, text);
     text_put_text(text, "}\n");
 }
@@ -201,8 +210,16 @@ void status_put_whole(struct text *text, struct http *http, const struct situati
 void status_handle(struct request *request) {
     struct situation situation;
     struct text text = {0};
-    http_look_at_all(request->http, &situation);
-    status_put_whole(&text, request->http, &situation);
+    if (request->caller.topics.count == 0) {
+        http_look_at_all(request->http, &situation);
+        status_put_whole(&text, request->http, &situation);
+    } else {
+        const struct http_kept kept = http_kept(request->http);
+        http_look(request->http, &situation);
+        status_put_head(&text, http_replica(request->http), &situation, &kept);
+        causes_put(&text, &situation, true);
+        text_put_text(&text, ", \"limited\": true}\n");
+    }
     answer_json(request, MHD_HTTP_OK, &text);
 }
 

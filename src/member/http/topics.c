@@ -32,13 +32,15 @@ void topics_handle_list(struct request *request) {
     const struct machine *machine = http_machine(request->http);
     struct machine_topic topic;
     struct text text = {0};
+    uint32_t count = 0;
     text_put_text(&text, "{\"topics\": [");
     for (struct slice after = {0}; machine_topic_next(machine, after, &topic); after = topic.record.name) {
-        if (after.bytes > 0) text_put_text(&text, ", ");
+        if (!token_topics_admit(&request->caller.topics, topic.record.name)) continue;
+        if (count++ > 0) text_put_text(&text, ", ");
         topic_render(&text, machine, &topic);
     }
     text_put_text(&text, "], \"proposals\": ");
-    topic_render_proposals(&text, machine);
+    topic_render_proposals(&text, machine, &request->caller.topics);
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
 }

@@ -39,6 +39,8 @@ bool writes_admit(struct request *request) {
 }
 
 enum status writes_admit_item(const struct request *request, const struct item *item, struct refusal *ret_refusal) {
+    const struct item_subject *subject = item_subject_of(item);
+    TRY(access_check_topic(request, subject != NULL ? subject->topic : slice_of(NULL, 0), ret_refusal));
     if (!request->submission.is_disk_low || item->kind != ITEM_TELL) return STATUS_OK;
     bool is_objection =
         slice_equal(item->tell.observation, slice_of_text(OBSERVATION_UNBLOCK)) && item->tell.loglik[0] < 0;
