@@ -23,6 +23,7 @@ foreach name, arguments : {
   'awaited': [],
   'index': [],
   'index_upkeep': [],
+  'jury_care': [],
   'kill': [],
   'late': [],
   'learn': [],

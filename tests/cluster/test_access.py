@@ -348,7 +348,15 @@ def a_limited_token_reaches_only_its_topics(cluster: Cluster) -> None:
             assert answers[1] == answers[2] and answers[1][0] in (403, 404), (route, answers)
     assert call(member, f"/v1/questions/{ours}", token)[0] == 200
     assert call(member, f"/v1/questions/{theirs}?read=local", token, headers={})[0] == 404
-    assert call(member, "/v1/verdicts?after=start", token)[0] == 403
+    for caller in (token, member.token):
+        code, text = call(member, "/v1/verdicts?after=start", caller)
+        assert code == 200 and ("listed.example" in text) == (caller != token), text
+    secret, listed = (pathlib.Path(cluster.directory, name) for name in ("limited.token", "list.txt"))
+    add(cluster, "importer", "write", "--topics", "other", "-o", str(secret))
+    listed.write_text("imported.example\n")
+    remote = ["--url", f"http://{member.config['api']}", "--token", str(secret)]
+    cluster.run("import", *remote, str(listed), "--topic", "other", "--source", "ours")
+    cluster.run("import", *remote, str(listed), "--topic", "threats", expect=1)
     for i, stray in enumerate(({"topic": "inner", "subject": "listed.example"}, {"question": theirs})):
         for route, more in (("evidence", {"llr": 3}), ("retract", {})):
             items = [{"topic": "other", "subject": f"n{i}.example"}, stray]

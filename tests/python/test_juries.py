@@ -89,6 +89,23 @@ class Juries(unittest.TestCase):
             self.addCleanup((trickled := threading.Event()).set)
             self.assertRaisesRegex(TimeoutError, "no verdict within", gate, 1, timeout=0.1)
 
+    def test_a_token_for_one_jury_is_enough(self) -> None:
+        adopt("own", [False, True])
+        home = cluster.members[0]
+        token = cluster.run("token", "add", home.directory, "own", "--role", "write", "--topics", "own").strip()
+        limited = Member(f"http://{home.config['api']}", token=token)
+        for member in (limited, *members[1:]):
+            member.cast_votes("own", [1], RECORD.ballots([[0, 1]]))
+        self.assertEqual(limited.gate("own", 1, cluster.genesis, expect=True).outcome, "True")
+        self.assertEqual([change.subject for change in limited.verdicts(topic="own")], ["1"])
+        self.assertEqual([change.topic for change in limited.verdicts()], ["own"])
+        self.assertEqual(list(limited.verdicts(limited.position())), [])
+        self.assertRaises(Refused, list, limited.verdicts(topic="threats"))
+
+    def test_asking_warns_of_a_second_question(self) -> None:
+        ask = partial(first.ask, "Worn?", ["yes", "no"], subject="pump", one_in=99)
+        self.assertWarnsRegex(UserWarning, ask()[:12], ask, deadline=60)
+
     def test_cases_and_tables_meet_requirements_or_are_refused(self) -> None:
         adopt("mail", np.array([False, True]))
         subjects, ballots = [107, "0107", "é=A"], RECORD.ballots([[0, 1], [0.5, 0.5], [1, 0]])

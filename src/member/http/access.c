@@ -174,7 +174,7 @@ enum status access_check_again(struct request *request, struct refusal *ret_refu
         access_rule_on_topic(request, &ruling, ret_refusal) != STATUS_OK)
         return access_refuse(request, ruling.reason, ret_refusal);
     if (request->is_answered) return STATUS_OK;
-    if (request->route->scope == SCOPE_TOPIC)
+    if (request->route->scope == SCOPE_TOPIC || request->topic[0] != '\0')
         return access_check_topic(request, slice_of_text(request->topic), ret_refusal);
     return access_rule_on_question(request, ret_refusal);
 }

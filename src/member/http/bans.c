@@ -23,9 +23,8 @@ void bans_free(struct bans_run *run) {
 }
 
 static bool bans_is_host_of(const struct api_token *token, const char *topic) {
-    bool is_named = token->topics.count == 0;
-    for (uint32_t i = 0; i < token->topics.count; i++) is_named |= strcmp(token->topics.names[i], topic) == 0;
-    return is_named && (token->role == ROLE_OWN || token->has_own_too);
+    return token_topics_admit(&token->topics, slice_of_text(topic)) &&
+           (token->role == ROLE_OWN || token->has_own_too);
 }
 
 /* An own list takes memory, so a question alone must not make one. */

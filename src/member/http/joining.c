@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "belief/question.h"
+#include "machine/jury_reads.h"
 #include "machine/ownerless.h"
 #include "machine/topic_reads.h"
 
@@ -306,6 +307,26 @@ void joining_warn(struct request *request, const struct item_ask *ask) {
         (void)refusal_say(&s->ignored, STATUS_CONFLICT,
                           "this starts a new round without any reports, since the question %s has ended", text);
     }
+}
+
+/* A jury is no younger than its terms, nor than any juror's record. */
+void joining_note_former_jury(struct request *request, const struct item_tell *ballot) {
+    const struct machine *machine = http_machine(request->http);
+    struct submission *s = &request->submission;
+    struct machine_topic topic;
+    struct index_question sealed;
+    MUST(machine_find_topic(machine, ballot->subject.topic, &topic));
+    if (!topic_is_calibrated(&topic.record.terms)) return;
+    uint64_t adopted = topic.record.height;
+    for (uint32_t m = 0; m < machine_roster(machine)->members; m++)
+        if (roster_has(machine_roster(machine), m))
+            adopted = num_min_u64(adopted, machine_juror(machine, topic.record.name, m)->since_height);
+    if (!index_look(request->http->index, &ballot->question, &sealed) || !sealed.belief.is_closed ||
+        sealed.belief.verdict_height >= adopted || s->former++ > 0)
+        return;
+    (void)refusal_say(
+        &s->ignored, STATUS_QUESTION_CLOSED,
+        "an ended jury of the same name has judged cases with these ids. Its verdicts stay, and this jury's tables lack them; use other ids, or another name");
 }
 
 void joining_put_verdict(struct text *text, const struct request *request) {

@@ -20,5 +20,7 @@ void joining_put_verdict(struct text *text, const struct request *request);
 bool joining_has_ended(const struct request *request, const struct question_id *id);
 /* Whether a question without an owner has outlived its tombstone, and was asked again. Reports must not go there. */
 bool joining_is_reopened(struct request *request, const struct question_id *id);
+/* A case's id has only its jury's name. Counts a ballot, and warns, if an ended jury of that name has sealed its case. */
+void joining_note_former_jury(struct request *request, const struct item_tell *ballot);
 
 #endif

@@ -39,6 +39,7 @@ enum { ANSWER_HEADERS_MAX = 3, ANSWER_HEADER_BYTES = 48 };
 struct submission {
     uint64_t accepted;
     uint64_t duplicates; /* said before, word for word */
+    uint64_t former;     /* ballots on cases that an ended jury of the same name has sealed */
     uint64_t different;  /* duplicates that are not the ballot that counts */
     uint64_t late;       /* reports that were skipped, because their rounds or questions had ended */
     bool is_placed;      /* there is at least one item, so the positions below are valid */

@@ -78,7 +78,7 @@ const struct route routes[] = {
         .arguments = {ROUTE_FROM, ROUTE_PAGED("100")}},
     {"GET", "/v1/families/{+family}", ROLE_READ, .handle = reads_handle_family,
         .keys = {key_family}, .arguments = {ROUTE_FROM, ROUTE_PAGED("100")}},
-    {"GET", "/v1/verdicts", ROLE_READ, .scope = SCOPE_TOPIC, .handle = verdicts_handle, .is_volatile = true,
+    {"GET", "/v1/verdicts", ROLE_READ, .scope = SCOPE_SIFTED, .handle = verdicts_handle, .is_volatile = true,
         .arguments = {{"after", &verdicts_after, "now"}, {"topic", &verdicts_topic, NULL},
                       {"wait", &verdicts_wait, "false"}, {"limit", &argument_limit, "1000"}}},
     {"GET", "/v1/events", ROLE_READ, .handle = stream_handle, .is_volatile = true, .is_stream = true,

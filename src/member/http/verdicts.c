@@ -99,6 +99,7 @@ static bool verdicts_portion(struct request *request) {
         if (run->failure != STATUS_OK) return true;
         run->at.major++;
         if (record_belief_read(leaf, &kind, &belief) == STATUS_OK &&
+            token_topics_admit(&request->caller.topics, belief.topic) &&
             (request->topic[0] == '\0' || slice_equal(belief.topic, slice_of_text(request->topic))))
             verdicts_put_one(run, &http_index(request->http)->filter, &belief);
     }

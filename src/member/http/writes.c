@@ -398,6 +398,7 @@ static enum status submit_in_round(struct request *request, struct replica_time 
         return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
     const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
     enum dedup_answer before = recall_find(request->http->index, &hashed, &place);
+    if (status == STATUS_QUESTION_CLOSED) joining_note_former_jury(request, &draft->item.tell);
     bool is_second = before != DEDUP_UNKNOWN || status == STATUS_DUPLICATE_OBSERVATION;
     bool skips_second = topic_is_series(terms) || (topic_is_calibrated(terms) && request->may_be_partial);
     if (before == DEDUP_SAME || (is_second && skips_second)) {
@@ -814,6 +815,7 @@ static void answer_list(struct request *request, enum ack ack) {
     text_format(&text, ", \"seq\": %" PRIu64 ", \"index\": %" PRIu32, s->seq, s->index);
     text_format(&text, ", \"first_seq\": %" PRIu64 ", \"first_index\": %" PRIu32, s->first_seq, s->first_index);
     if (s->late > 0) text_format(&text, ", \"late\": %" PRIu64, s->late);
+    if (s->former > 0) text_format(&text, ", \"former\": %" PRIu64, s->former);
     if (s->different > 0) text_format(&text, ", \"different\": %" PRIu64, s->different);
     put_ack(&text, ack);
     if (s->asked.bytes > 0) {

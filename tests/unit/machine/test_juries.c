@@ -365,6 +365,9 @@ static void an_early_jury_calls_only_a_member_silent_that_does_not_vote(void **s
     assert_true(jurors_record(&stage, 6)->answered == 3 && jurors_record(&stage, 6)->contradicted == 2);
     for (uint32_t m = 0; m < 6; m++) (void)jurors_cast(&stage, m, 3, 4, 1);
     stage_check_snapshot(&stage, JURORS_WINDOW_US);
+    assert_int_equal(jurors_named(&stage), 0);
+    for (uint32_t m = 0; m < 6; m++) (void)jurors_cast(&stage, m, 4, 5, 1);
+    stage_check_snapshot(&stage, JURORS_WINDOW_US);
     assert_int_equal(jurors_named(&stage), 1 << 6);
     struct item note = jurors_ballot(&stage, 3, 1, 9);
     assert_int_equal(stage_say(&stage, 6, note, NULL), STATUS_QUESTION_CLOSED);

@@ -135,6 +135,7 @@ void deliver_count(struct delivery *delivery, const struct reply *reply, size_t 
     delivery->late += late > 0 && late == json_array_size(refusals) ? (uint64_t)refused : late;
     delivery->skipped += (uint64_t)reply_whole(reply->json, "late");
     delivery->duplicates += (uint64_t)reply_whole(reply->json, "duplicates");
+    delivery->former += (uint64_t)reply_whole(reply->json, "former");
     delivery->different += (uint64_t)reply_whole(reply->json, "different");
     delivery->enough =
         delivery->enough && evidence_ack_reached(reply_text(reply->json, "ack", "local"), delivery->ack);
@@ -213,7 +214,9 @@ enum status deliver_report(const struct delivery *delivery, const struct tally *
         (delivery->calibration != NULL ? deliver_print_cases : deliver_print)(delivery);
     if (!delivery->enough && !delivery->importer->is_json)
         importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
-    return delivery->enough && delivery->refused == delivery->late
+    const bool is_in_vain =
+        delivery->former > 0 && delivery->former == delivery->accepted + delivery->duplicates + delivery->skipped;
+    return delivery->enough && delivery->refused == delivery->late && !is_in_vain
                ? STATUS_OK
                : importer_fail(delivery->importer, STATUS_NOT_FINAL, "%s", "");
 }

@@ -23,6 +23,7 @@ struct delivery {
     uint64_t refused;    /* accepted, but had no effect when executed */
     uint64_t late;       /* those of them that a verdict or a seal overtook */
     char why[256];       /* of the first of those */
+    uint64_t former;     /* ballots on cases of an ended jury */
     uint64_t different;  /* duplicates that are not the ballot that counts */
     json_t *calibration; /* borrowed, for the report to a calibrated jury's member: from own_model_report */
     bool has_warned;
