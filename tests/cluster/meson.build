@@ -78,6 +78,7 @@ foreach name, arguments : {
   'marks': [],
   'rule_lists': [],
   'dockets': [],
+  'timing': [],
   'sealed': [],
   'audits': [],
   'jury_series': [],
