@@ -47,6 +47,11 @@ static void sim_jury_propose(struct sim *sim, bool may_end) {
     item.topic.is_end = may_end && prng_chance(&sim->workload, 1, 4);
     item.topic.terms.lifetime_us += prng_below(&sim->workload, 2 * SIM_BALLOT_LIFE_US);
     item.topic.terms.terms.window_us <<= prng_below(&sim->workload, 5);
+    if (sim->config.rules + sim->config.upgrades >= RULES_DOCKETS) {
+        struct jury_terms *jury = &item.topic.terms.jury;
+        jury->is_early = prng_chance(&sim->workload, 1, 2);
+        if (prng_chance(&sim->workload, 1, 2)) jury->deadline_us = prng_below(&sim->workload, SIM_BALLOT_LIFE_US);
+    }
     for (uint32_t m = 0; m < sim->config.members; m++)
         if (!sim->liar[m] || sim_is_small(sim)) sim_topics_submit(sim, m, &item);
 }

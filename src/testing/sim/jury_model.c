@@ -1,17 +1,19 @@
 /* Members that share a mistake still agree. So here is the calibrated jury a second time, as plainly as can be: its rule
  * (docs/trust/belief.md), its docket (docs/clients/formats.md, "Dockets") and its members' counts. The model follows the first
- * honest member to execute each height. From its state it takes only the terms, the roster and who has weight. */
+ * honest member to execute each height. From its state it takes only the terms, the roster, who has weight, and who is
+ * heard in the open cases. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/rules.h"
 #include "crypto/sha256.h"
 #include "machine/jury_reads.h"
 #include "machine/topic_reads.h"
 #include "sim/world.h"
 #include "wire/certificate.h"
 
-enum { JURY_MODEL_TABLE_ROWS = 7 };
+enum { JURY_MODEL_TABLE_ROWS = 7, JURY_MODEL_OPEN_MOST = 1024 };
 
 struct jury_model_ballot {
     struct question_id question;
@@ -34,6 +36,12 @@ struct jury_model {
     struct jury_model_counts {
         uint64_t answered, missed, contradicted;
     } counts[MEMBERS_MAX];
+    bool was_early; /* then ballots count that no entry has */
+    struct jury_model_begun {
+        struct question_id question;
+        uint64_t since_us;
+    } begun[JURY_MODEL_OPEN_MOST];
+    uint64_t begun_count, lapsed;
 };
 
 /* NULL unless the model follows this member now. */
@@ -106,6 +114,10 @@ static struct docket_row jury_model_judge(const struct machine *machine, const s
     const uint32_t n = roster_heads(machine_roster(machine)), f = (n - 1) / 3, majority = n / 2 + 1;
     const struct docket_ballot *end = entry->ballots + entry->ballots_count;
     struct docket_row row = {.ballots = entry->ballots_count, .heads = n, .one_in = one_in};
+    uint32_t voters = 0;
+    for (const struct docket_ballot *ballot = entry->ballots; ballot < end; ballot++)
+        voters += machine_weight(machine, ballot->member) > 0;
+    if (!quorum_met(voters, n, machine_roster(machine)->threshold)) return row;
     for (const struct docket_ballot *weakest = entry->ballots; weakest < end; weakest++) {
         uint32_t backers = 0, odds = (uint32_t)((uint64_t)weakest->odds * (majority - f) / (n - f));
         for (const struct docket_ballot *other = entry->ballots; other < end; other++)
@@ -142,6 +154,31 @@ static bool jury_model_enter(struct jury_model *model, uint64_t leaf, const stru
            entry->skip_leaf == cases[number & (number - 1)].leaf;
 }
 
+/* Whether the missing members could have changed the outcome, although no window or deadline can be over yet. */
+static bool jury_model_is_hasty(const struct sim_member *body, const struct topic_terms *terms,
+                                const struct record_belief *verdict, const struct docket_entry *entry) {
+    const struct jury_model_ballot *first = body->sim->jury->ballots;
+    while (!question_id_equal(&first->question, &verdict->question)) first++;
+    const uint64_t age_us = verdict->verdict_time_us - first->time_us;
+    if (age_us >= terms->terms.window_us || (terms->jury.deadline_us > 0 && age_us >= terms->jury.deadline_us)) return false;
+    for (int32_t vote = 0; vote < (int32_t)terms->hypotheses_count; vote++) {
+        struct docket_entry all = *entry;
+        for (uint32_t m = 0; m < body->sim->config.members; m++)
+            if (jury_model_ballot_of(entry, m) == NULL && machine_weight(body->machine, m) > 0)
+                all.ballots[all.ballots_count++] = (struct docket_ballot){m, vote, UINT32_MAX};
+        if (!terms->jury.is_early) return all.ballots_count > entry->ballots_count;
+        if (jury_model_judge(body->machine, &all, terms->terms.one_in).is_decided != (verdict->status == QUESTION_DECIDED))
+            return true;
+    }
+    return false;
+}
+
+static struct jury_model_begun *jury_model_begun_of(struct jury_model *model, const struct question_id *id) {
+    for (uint64_t i = 0; i < model->begun_count; i++)
+        if (question_id_equal(&model->begun[i].question, id)) return &model->begun[i];
+    return NULL;
+}
+
 /* Returns what differs, or NULL. */
 static const char *jury_model_seal(const struct sim_member *body, uint64_t leaf,
                                    const struct record_belief *verdict) {
@@ -161,7 +198,13 @@ static const char *jury_model_seal(const struct sim_member *body, uint64_t leaf,
         model->counts[m].contradicted +=
             ballot != NULL && row.is_decided && ballot->vote >= 0 && (uint32_t)ballot->vote != row.outcome;
     }
-    if (!quorum_met(row.ballots, row.heads, machine_roster(body->machine)->threshold)) return "it lacks a quorum";
+    const struct roster *roster = machine_roster(body->machine);
+    struct jury_model_begun *begun = jury_model_begun_of(model, &verdict->question);
+    if (begun != NULL) *begun = model->begun[--model->begun_count];
+    model->was_early |= topic.record.terms.jury.is_early;
+    bool may_lack_quorum = topic.record.terms.jury.deadline_us > 0 || (roster->rules >= RULES_DOCKETS && roster->epoch > 0);
+    if (!may_lack_quorum && !quorum_met(row.ballots, row.heads, roster->threshold)) return "it lacks a quorum";
+    if (jury_model_is_hasty(body, &topic.record.terms, verdict, &entry)) return "it has not waited";
     if (verdict->odds != row.odds) return "its odds";
     if (verdict->status != (row.is_decided ? QUESTION_DECIDED : QUESTION_UNDECIDED)) return "its status";
     if (row.is_decided && verdict->top != row.outcome) return "its outcome";
@@ -177,7 +220,52 @@ void sim_jury_check_verdict(struct sim_member *body, uint64_t leaf, const struct
                       (int)verdict->title.bytes, verdict->title.data, verdict->height);
 }
 
+/* The caseload. A voter can lose its weight before the model sees the case, so these counts are the least. */
+
+static bool jury_model_see_case(void *context, uint64_t index) {
+    const struct sim_member *body = context;
+    const struct machine_subject subject = machine_subject(body->machine, index);
+    struct jury_model *model = body->sim->jury;
+    struct machine_round round;
+    uint32_t voters = 0, liars = (roster_heads(machine_roster(body->machine)) - 1) / 3;
+    if (subject.reports <= liars || !slice_equal(subject.name.topic, slice_of_text(SIM_JURY))) return true;
+    if (jury_model_begun_of(model, &subject.id) != NULL || !machine_round(body->machine, index, &round)) return true;
+    for (uint32_t m = 0; m < body->sim->config.members; m++)
+        voters += member_set_has(&round.heard, m) && machine_weight(body->machine, m) > 0;
+    if (voters > liars && model->begun_count < JURY_MODEL_OPEN_MOST)
+        model->begun[model->begun_count++] = (struct jury_model_begun){subject.id, machine_time_us(body->machine)};
+    return true;
+}
+
+/* Returns what differs, or NULL. In a large state, sweeps and expiry may lag. */
+static const char *jury_model_account(struct sim_member *body, const struct record_topic *topic) {
+    struct jury_model *model = body->sim->jury;
+    const uint64_t deadline_us = topic->terms.jury.deadline_us;
+    if (machine_roster(body->machine)->rules < RULES_DOCKETS || machine_subjects_count(body->machine) > JURY_MODEL_OPEN_MOST)
+        return NULL;
+    machine_subjects_each(body->machine, NULL, jury_model_see_case, body);
+    for (uint64_t i = model->begun_count, index; i > 0; i--) {
+        struct jury_model_begun *begun = &model->begun[i - 1];
+        if (machine_find_question(body->machine, &begun->question, &index) != STATUS_OK) {
+            *begun = model->begun[--model->begun_count];
+            model->lapsed++;
+        } else if (deadline_us > 0 && machine_time_us(body->machine) - begun->since_us >= deadline_us) {
+            return "a case is open after its deadline";
+        }
+    }
+    if (topic->caseload.sealed != model->sealed) return "the sealed cases";
+    if (topic->caseload.pending < model->begun_count || topic->caseload.pending > machine_subjects_count(body->machine)) return "the pending cases";
+    return topic->caseload.lapsed < model->lapsed ? "the lapsed cases" : NULL;
+}
+
 /* The docket. */
+
+static bool jury_model_has_counts(const struct jury_model *model, const struct jury_model_counts *counts, const struct juror *juror) {
+    if (model->was_early)
+        return juror->answered >= counts->answered && juror->contradicted >= counts->contradicted &&
+               juror->answered + juror->missed <= model->sealed;
+    return juror->answered == counts->answered && juror->missed == counts->missed && juror->contradicted == counts->contradicted;
+}
 
 void sim_jury_check_height(struct sim_member *body) {
     const struct slice name = slice_of_text(SIM_JURY);
@@ -185,10 +273,13 @@ void sim_jury_check_height(struct sim_member *body) {
     struct machine_topic topic;
     if (model == NULL) return;
     if (machine_find_topic(body->machine, name, &topic) != STATUS_OK) {
-        model->sealed = 0;
+        model->sealed = model->begun_count = model->lapsed = 0;
+        model->was_early = false;
         memset(model->counts, 0, sizeof model->counts);
         return;
     }
+    const char *difference = jury_model_account(body, &topic.record);
+    if (difference != NULL) sim_violation(body->sim, "a caseload is not what the model gives", "%s", difference);
     const struct docket_position *sealed = &machine_docket(body->machine, name)->sealed;
     if (sealed->number != model->sealed || !hash_equal(&sealed->hash, &model->cases[model->sealed].hash))
         sim_violation(body->sim, "a docket is not what the model gives", "after %" PRIu64 " cases", model->sealed);
@@ -198,9 +289,7 @@ void sim_jury_check_height(struct sim_member *body) {
             *counts = (struct jury_model_counts){0};
             continue;
         }
-        const struct juror *juror = machine_juror(body->machine, name, m);
-        if (juror->answered != counts->answered || juror->missed != counts->missed ||
-            juror->contradicted != counts->contradicted)
+        if (!jury_model_has_counts(model, counts, machine_juror(body->machine, name, m)))
             sim_violation(body->sim, "a juror's counts are not what the model gives", "member %u", m);
     }
 }

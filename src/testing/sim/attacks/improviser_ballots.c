@@ -2,10 +2,16 @@
  * floods the jury with invented cases, and proposes other terms for it. */
 #include "sim/attacks/improviser.h"
 
+#include "base/rules.h"
 #include "codec/cbor.h"
 #include "wire/round.h"
 
 enum { FLOOD_CASES_MOST = 200 };
+
+/* Older rules draw nothing more, so their seeds keep their runs. */
+static bool improvise_knows_dockets(const struct improviser *x) {
+    return x->sim->config.rules + x->sim->config.upgrades >= RULES_DOCKETS;
+}
 
 static void improvise_claim(struct improviser *x, struct item_tell *tell) {
     tell->loglik[0] = IMPROVISE_AMONG(x, int64_t, 0, 1, 2, HYPOTHESES_MAX - 1, BALLOT_ABSTAINS);
@@ -22,7 +28,7 @@ static void improvise_ballot(struct improviser *x, struct item_tell *tell) {
     if (improvise_is_odd(x))
         tell->loglik[0] = IMPROVISE_AMONG(x, int64_t, -2, -1, 3, HYPOTHESES_MAX, UINT8_MAX, VALUE_MAX);
     if (improvise_is_odd(x)) tell->odds = 0;
-    if (improvise_is_odd(x)) tell->observation = slice_of_text("once more");
+    if (improvise_is_odd(x)) tell->observation = slice_of_text(improvise_knows_dockets(x) ? ROUND_LATE : "once more");
     if (improvise_is_odd(x)) tell->subject = (struct item_subject){0};
     tell->is_value = !improvise_is_odd(x);
     tell->has_content = improvise_is_odd(x);
@@ -34,6 +40,10 @@ static void improvise_jury(struct improviser *x, struct item_topic *topic) {
     sim_jury_proposal(x->sim, IMPROVISE_AMONG(x, uint32_t, ONE_IN_MIN, 3, ONE_IN_MAX), topic);
     topic->terms.terms.is_by_class ^= improvise_is_odd(x);
     topic->terms.terms.window_us = improvise_number(x, topic->terms.terms.window_us);
+    if (improvise_knows_dockets(x)) {
+        topic->terms.jury.deadline_us = improvise_number(x, 0);
+        topic->terms.jury.is_early = improvise_is_odd(x);
+    }
     if (improvise_is_odd(x)) topic_terms_default(MODE_PANEL, &topic->terms);
     if (improvise_is_odd(x)) topic->name = other;
 }
