@@ -160,14 +160,16 @@ static bool jury_model_is_hasty(const struct sim_member *body, const struct topi
     const struct jury_model_ballot *first = body->sim->jury->ballots;
     while (!question_id_equal(&first->question, &verdict->question)) first++;
     const uint64_t age_us = verdict->verdict_time_us - first->time_us;
-    if (age_us >= terms->terms.window_us || (terms->jury.deadline_us > 0 && age_us >= terms->jury.deadline_us)) return false;
+    if (age_us >= terms->terms.window_us || (terms->jury.deadline_us > 0 && age_us >= terms->jury.deadline_us))
+        return false;
     for (int32_t vote = 0; vote < (int32_t)terms->hypotheses_count; vote++) {
         struct docket_entry all = *entry;
         for (uint32_t m = 0; m < body->sim->config.members; m++)
             if (jury_model_ballot_of(entry, m) == NULL && machine_weight(body->machine, m) > 0)
                 all.ballots[all.ballots_count++] = (struct docket_ballot){m, vote, UINT32_MAX};
         if (!terms->jury.is_early) return all.ballots_count > entry->ballots_count;
-        if (jury_model_judge(body->machine, &all, terms->terms.one_in).is_decided != (verdict->status == QUESTION_DECIDED))
+        if (jury_model_judge(body->machine, &all, terms->terms.one_in).is_decided !=
+            (verdict->status == QUESTION_DECIDED))
             return true;
     }
     return false;
@@ -202,7 +204,8 @@ static const char *jury_model_seal(const struct sim_member *body, uint64_t leaf,
     struct jury_model_begun *begun = jury_model_begun_of(model, &verdict->question);
     if (begun != NULL) *begun = model->begun[--model->begun_count];
     model->was_early |= topic.record.terms.jury.is_early;
-    bool may_lack_quorum = topic.record.terms.jury.deadline_us > 0 || (roster->rules >= RULES_DOCKETS && roster->epoch > 0);
+    bool may_lack_quorum =
+        topic.record.terms.jury.deadline_us > 0 || (roster->rules >= RULES_DOCKETS && roster->epoch > 0);
     if (!may_lack_quorum && !quorum_met(row.ballots, row.heads, roster->threshold)) return "it lacks a quorum";
     if (jury_model_is_hasty(body, &topic.record.terms, verdict, &entry)) return "it has not waited";
     if (verdict->odds != row.odds) return "its odds";
@@ -241,7 +244,8 @@ static bool jury_model_see_case(void *context, uint64_t index) {
 static const char *jury_model_account(struct sim_member *body, const struct record_topic *topic) {
     struct jury_model *model = body->sim->jury;
     const uint64_t deadline_us = topic->terms.jury.deadline_us;
-    if (machine_roster(body->machine)->rules < RULES_DOCKETS || machine_subjects_count(body->machine) > JURY_MODEL_OPEN_MOST)
+    if (machine_roster(body->machine)->rules < RULES_DOCKETS ||
+        machine_subjects_count(body->machine) > JURY_MODEL_OPEN_MOST)
         return NULL;
     machine_subjects_each(body->machine, NULL, jury_model_see_case, body);
     for (uint64_t i = model->begun_count, index; i > 0; i--) {
@@ -254,17 +258,21 @@ static const char *jury_model_account(struct sim_member *body, const struct reco
         }
     }
     if (topic->caseload.sealed != model->sealed) return "the sealed cases";
-    if (topic->caseload.pending < model->begun_count || topic->caseload.pending > machine_subjects_count(body->machine)) return "the pending cases";
+    if (topic->caseload.pending < model->begun_count ||
+        topic->caseload.pending > machine_subjects_count(body->machine))
+        return "the pending cases";
     return topic->caseload.lapsed < model->lapsed ? "the lapsed cases" : NULL;
 }
 
 /* The docket. */
 
-static bool jury_model_has_counts(const struct jury_model *model, const struct jury_model_counts *counts, const struct juror *juror) {
+static bool jury_model_has_counts(const struct jury_model *model, const struct jury_model_counts *counts,
+                                  const struct juror *juror) {
     if (model->was_early)
         return juror->answered >= counts->answered && juror->contradicted >= counts->contradicted &&
                juror->answered + juror->missed <= model->sealed;
-    return juror->answered == counts->answered && juror->missed == counts->missed && juror->contradicted == counts->contradicted;
+    return juror->answered == counts->answered && juror->missed == counts->missed &&
+           juror->contradicted == counts->contradicted;
 }
 
 void sim_jury_check_height(struct sim_member *body) {

@@ -61,6 +61,16 @@ enum status verify_table(const struct certificate *certificate, const struct rec
 }
 
 /* A later jury of the same name began to count after this one's last verdict. */
+void verify_table_caseload(const struct caseload *load, const struct record_belief *last,
+                           struct verified_table *table) {
+    if (load->since_height == 0 || load->since_height > last->verdict_height || load->sealed < table->until.number)
+        return;
+    table->is_counted = true;
+    table->pending = load->pending;
+    table->lapsed = load->lapsed;
+    table->sealed_later = load->sealed - table->until.number;
+}
+
 enum status verify_table_count(const struct certificate *certificate, const struct record_belief *last,
                                const struct hash *topics, struct verified_table *table) {
     uint8_t record[RECORD_TOPIC_BYTES_MAX];
@@ -74,13 +84,7 @@ enum status verify_table_count(const struct certificate *certificate, const stru
     if (lines.bytes > 0 || !slice_equal(topic.name, last->topic)) return STATUS_CONFLICT;
     const struct hash key = topic_key_of_text(topic.name);
     TRY(trie_check_presence(topics, &key, tries.topic, &tries.topic_path));
-    const struct caseload load = topic.caseload;
-    if (load.since_height == 0 || load.since_height > last->verdict_height || load.sealed < table->until.number)
-        return STATUS_OK;
-    table->is_counted = true;
-    table->pending = load.pending;
-    table->lapsed = load.lapsed;
-    table->sealed_later = load.sealed - table->until.number;
+    verify_table_caseload(&topic.caseload, last, table);
     return STATUS_OK;
 }
 

@@ -29,6 +29,9 @@ enum status verify_table(const struct certificate *certificate, const struct rec
 /* Adds the count of cases, if the certificate has that of this jury. `topics` is the proven root. */
 enum status verify_table_count(const struct certificate *certificate, const struct record_belief *last,
                                const struct hash *topics, struct verified_table *table) MUST_USE;
+/* Its last step, for a caseload that is proven. */
+void verify_table_caseload(const struct caseload *load, const struct record_belief *last,
+                           struct verified_table *table);
 /* The names that come with a single case, for roll_read; empty if there are none. */
 enum status verify_jurors(const struct certificate *certificate, const struct record_belief *verdict,
                           struct slice *ret_jurors) MUST_USE;
