@@ -27,37 +27,37 @@ static bool is_help(const char *word) {
     return strcmp(word, "help") == 0 || strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
 }
 
-#define MAIN_USAGE "usage: credimus COMMAND [arguments] [options]\n\n"
+#define MAIN_USAGE                                                                                                   \
+    "usage: credimus COMMAND [arguments] [options]\n"                                                                \
+    "Verdicts with a bound on their errors, although some members lie.\n"
 
 /* What people type first, in that order. A command's `help` has 63 columns there. */
 static const struct {
     const char *heading;
     const struct command *commands[8];
 } main_ways[] = {
+    {"To turn models' scores into verdicts", {&command_spot_check, &command_combine, &command_fit}},
+    {"To decide as a group, with a certificate",
+     {&command_testnet_up, &command_import, &command_ask, &command_tell, &command_certificate, &command_verify}},
     {"To protect servers with one block list",
      {&command_setup_member, &command_setup_host, &command_status, &command_why, &command_unban, &command_allow,
       &command_backup, &command_setup_restore}},
-    {"To ask a question",
-     {&command_demo, &command_testnet_up, &command_ask, &command_tell, &command_show, &command_certificate,
-      &command_verify}},
 };
 
 /* It must fit 24 lines of 80 columns. */
 static void main_print_commands(FILE *out) {
-    (void)fprintf(out, "usage: credimus COMMAND [arguments] [options]\n"
-                       "Bayesian consensus from signed evidence, although some members lie.\n");
+    (void)fprintf(out, MAIN_USAGE);
     for (size_t way = 0; way < sizeof main_ways / sizeof *main_ways; way++) {
         const struct command *const *first = main_ways[way].commands;
-        (void)fprintf(out, "\n%s:\n", main_ways[way].heading);
+        (void)fprintf(out, "%s:\n", main_ways[way].heading);
         for (size_t i = 0; i < sizeof main_ways->commands / sizeof(void *) && first[i] != NULL; i++)
             (void)fprintf(out, "  %-13s  %s\n", first[i]->name, first[i]->help);
     }
-    (void)fprintf(out, "\n`credimus help all` lists every command; `credimus help COMMAND` explains one.\n");
+    (void)fprintf(out, "`credimus help all` lists every command; `credimus help COMMAND` explains one.\n");
 }
 
 static void main_print_all(FILE *out) {
-    (void)fprintf(out, MAIN_USAGE
-                  "Pool signed evidence, agree on one answer, and see how many liars it would take to change it.\n");
+    (void)fprintf(out, MAIN_USAGE);
     for (const struct command *const *at = commands; *at != NULL; at++) {
         const char *heading = commands_heading(*at);
         if (heading != NULL) (void)fprintf(out, "\n%s:\n", heading);

@@ -25,11 +25,12 @@ def write(cluster: Cluster, name: str, text: str) -> str:
 
 def the_help_fits_one_screen(cluster: Cluster) -> None:
     def names(text: str) -> list[str]:
-        return re.findall(r"^  (\w+(?: \w+)?)  ", text, re.M)
+        return re.findall(r"^  ([\w-]+(?: \w+)?)  ", text, re.M)
 
     short, whole = cluster.run("help"), names(cluster.run("help", "all"))
     assert len(short.splitlines()) < 24 and max(map(len, short.splitlines())) <= 80, short
-    assert names(short)[:3] == ["setup member", "setup host", "status"], short
+    assert names(short)[:5] == ["spot-check", "combine", "fit", "testnet up", "import"], short
+    assert names(short)[-8:-5] == ["setup member", "setup host", "status"], short
     assert {"allow", "backup", "setup restore", "ask", "tell", "verify"} <= set(names(short)) < set(whole), short
     for name in whole:
         text = cluster.run("help", *name.split())

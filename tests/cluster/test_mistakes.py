@@ -131,7 +131,7 @@ COMPLETERS = {
 def missing_arguments(cluster: Cluster) -> list[tuple[str, int, str]]:
     """Taken from the help, so that a new command is tried too."""
     rows = []
-    for name in re.findall(r"^  (\w+(?: \w+)?)  ", cluster.run("help", "all"), re.M):
+    for name in re.findall(r"^  ([\w-]+(?: \w+)?)  ", cluster.run("help", "all"), re.M):
         first = cluster.run(*name.split(), "--help").split(name, 1)[1].split()[0]
         if not first.startswith("["):
             rows.append((name, 2, f"missing argument: {first}"))

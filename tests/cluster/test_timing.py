@@ -93,7 +93,7 @@ def a_member_is_silent_until_it_votes_however_late(cluster: Cluster, reader: Rea
 
 def the_terms_are_shown_and_taken_back(cluster: Cluster) -> None:
     propose(cluster, "--deadline", "2h")
-    assert "deadline 2h, early" in cluster.run("topic", "list", cluster.members[0].directory)
+    assert "deadline 2 hours, early" in cluster.run("topic", "list", cluster.members[0].directory)
     propose(cluster, "--no-early")
     topic = cluster.members[0].get("/v1/topics/t")
     assert (topic["early"], topic["terms"]["deadline"]) == (False, 7200), topic

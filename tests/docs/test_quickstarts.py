@@ -118,7 +118,7 @@ def blocks_of(page: pathlib.Path) -> list[tuple[str, str]]:
         return pages.BLOCKS.findall(text)
     rows = re.findall(r"^\|[^|]+\|[^|]+\| `([^`]+)` \|[^|`]*`([^`]+)`", text, re.M)
     assert len(rows) == text.count("\n| ") - 1, "each row but the heading has both"
-    return [(f"{command}\n", f"...\n...{words}...\n...\n") for command, words in rows]
+    return pages.BLOCKS.findall(text) + [(f"{command}\n", f"...\n...{words}...\n...\n") for command, words in rows]
 
 def check_page(path, *sequels):
     """The sequels go on with the group and the folder of the first page."""

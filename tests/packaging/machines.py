@@ -131,7 +131,7 @@ class Machine:
         self.boot(services)
         self.must("rm /etc/apt/sources.list /etc/apt/apt.conf.d/90carried-over")
         self.write("/etc/apt/apt.conf.d/90yes", 'APT::Get::Assume-Yes "true";\n')
-        lines = re.findall(rf"^    curl .*{KEYRING}\n(?:    .*\n)+", (TOP / "README.md").read_text(), re.M)[0]
+        lines = re.findall(rf"^    curl .*{KEYRING}\n(?:    .*\n)+", (TOP / "packaging/README.md").read_text(), re.M)[0]
         curl = 'curl() { /usr/lib/apt/apt-helper download-file "$3" "$2"; }\n'
         self.must(curl + lines.replace("https://example.org/apt", publisher.url))
 
