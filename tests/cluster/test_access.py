@@ -311,6 +311,7 @@ def the_audit_log_says_who_wrote_what(cluster: Cluster) -> None:
 def a_flood_is_added_up_and_revocations_outlast_a_restore(cluster: Cluster) -> None:
     member, backup = cluster.members[1], f"{cluster.directory}/backup.db"
     kept, dropped = add(cluster, "kept", "read", at=1), add(cluster, "dropped", "read", at=1)
+    limited = cluster.run("token", "add", member.directory, "limited", "--role", "read", "--topics", "other").strip()
     cluster.run("backup", member.directory, backup)
     cluster.run("token", "revoke", member.directory, "dropped")
     refused = int(member.get("/metrics").split(b"\ncredimus_http_requests_refused_total ")[1].split()[0])
@@ -322,6 +323,7 @@ def a_flood_is_added_up_and_revocations_outlast_a_restore(cluster: Cluster) -> N
     member.start()
     cluster.wait_until(lambda: cluster.answers(member), "the member answers")
     assert [call(member, "/v1/token", token)[0] for token in (kept, dropped)] == [200, 401]
+    assert [call(member, f"/v1/topics/{topic}", limited)[0] for topic in ("other", "inner")] == [200, 403]
 
 
 def a_limited_token_reaches_only_its_topics(cluster: Cluster) -> None:

@@ -58,16 +58,15 @@ static void topic_print_adopted(const json_t *topic) {
 static void topic_print_loss(const json_t *topic) {
     const char *name = screen_name(reply_text(topic, "topic", "?"));
     if (strcmp(reply_text(topic, "kind", "list"), "list") == 0)
-        (void)fprintf(stderr, "The end of %s drops its %lld entries, and the reports on %lld subjects.\n", name,
-                      reply_whole(topic, "listed"), reply_whole(topic, "subjects"));
+        (void)printf("The end of %s drops its %lld entries, and the reports on %lld subjects.\n", name,
+                     reply_whole(topic, "listed"), reply_whole(topic, "subjects"));
     else if (reply_whole(json_object_get(topic, "terms"), "one_in") == 0)
-        (void)fprintf(stderr, "The end of %s drops its open rounds. A sealed one is then found only by its id.\n",
-                      name);
+        (void)printf("The end of %s drops its open rounds. A sealed one is then found only by its id.\n", name);
     else
-        (void)fprintf(
-            stderr,
+        (void)printf(
             "The end of %s drops its open cases, its tables and its ballots. A new jury of this name can't judge its sealed cases again.\n"
-            "Until a quorum has voted, you can save them: credimus certificate MEMBER_DIR --topic %s --after 0 --ballots -o FILE\n",
+            "To keep a table, save it first: credimus certificate MEMBER_DIR --topic %s --after 0 -o FILE\n"
+            "From rules 10 on, --ballots adds the ballots.\n",
             name, name);
 }
 
@@ -128,7 +127,6 @@ static int topic_show(const struct invocation *invocation, struct client *client
     else
         topic_print_all(reply.json, name);
     const json_t *proposals = json_object_get(reply.json, "proposals");
-    (void)fflush(stdout);
     for (size_t i = 0; name == NULL && !invocation->json && i < json_array_size(proposals); i++)
         topic_warn_of_end(reply.json, json_array_get(proposals, i),
                           reply_text(json_array_get(proposals, i), "topic", ""));
