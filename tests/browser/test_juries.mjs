@@ -83,6 +83,7 @@ pageTest('a table is verified, unless it is changed or another jury’s', async 
   await load(page, JURY);
   await press(page, 'Verify the table');
   await see(page, '#range', `200 cases, 150 of them decided: all after position 0, up to ${position}.`);
+  await see(page, '#caseload', /has begun has a row|began and got no row/);
   assert.equal((await downloadAndRun(page, 'Download', 'verify')).claim, 'table');
   await rewrite(page, 'topics/fraud/table*', () => other);
   await press(page, 'Verify the table');
@@ -93,6 +94,8 @@ pageTest('a table is verified, unless it is changed or another jury’s', async 
   await receive(page, end);
   await seeTexts(page, '#claim .exact', ['107', '0107', '<img src=x>', 'A.png', 'a.png', ' a.png']);
   await shot(page, 'jury-table');
+  await receive(page, end.replace(/^later .*\n/m, ''));
+  await see(page, '#caseload', 'Check that yours are all here');
   await receive(page, await fileAt(`certificates/${world.asked.decided}`));
   await see(page, '#claim', new RegExp(`A verdict.*odds of 120.*${BOUND}`));
 });

@@ -41,6 +41,7 @@ def admit(name: str) -> None:
     for member in cluster.members[:-1]:
         cluster.run("member", "propose", member.directory, "add", line)
     roster.in_epoch(cluster, cluster.members, epoch + 1)
+    cast([first], [f"signed with {name}"])
     cluster.settle()
 
 
@@ -139,6 +140,27 @@ def one_case_is_cut_out() -> None:
     offline("verify", "all.cert", "--case", "stuck0", expect=3)
 
 
+def the_bound_is_checked_on_what_was_certified() -> None:
+    truth = dict.fromkeys(names("old", 20) + names("a", 300) + names("busy", 40) + names("b", 100), "legit")
+    drift = [one["subject"] for one in report("verify", "all.cert")["cases"][380:410]]
+    truth |= dict.fromkeys(drift, "fraud")
+    Path("truth.csv").write_text("id,truth\n" + "".join(f"{case},{answer}\n" for case, answer in truth.items()))
+    answers = "--answers", "truth.csv"
+    cluster.run("export", first.directory, "--topic", "t", "--format", "ballots", "-o", "ballots.csv")
+    assert "sealed_as" not in cluster.run("combine", "ballots.csv")
+    exported = json.loads(cluster.run("fit", "ballots.csv", *answers, "--json", expect=1))
+    for found in exported, report("fit", "a.cert", "all.cert", "old.cert", *answers, expect=1):
+        rows = [(it["one_in"], it["cases"], it["wrong"], it["check"]["finding"]) for it in found["odds"]]
+        assert rows == [(20, 360, 0, "kept"), (50, 100, 30, "broken")], rows
+        assert [found["odds"][1]["worst_stretch"][end]["subject"] for end in ("first", "last")] == drift[::29]
+    assert [it["judge"] for it in found["judges"]] == [*SIX, "heir"] and found["sealed"]["missing"] == 7
+    assert "not a certificate" in offline("fit", "ballots.csv", *answers, expect=1)
+    Path("ballots.csv").write_text(Path("ballots.csv").read_text().replace("decided: ", "", 1))
+    assert "ballots.csv:2: the columns" in cluster.run("fit", "ballots.csv", *answers, expect=1)
+    drawn = report("spot-check", "all.cert", "--draw", "440", *answers)
+    assert (drawn["left_out"], drawn["jury"]["wrong"]) == (20, 30), drawn
+
+
 with Cluster(6, vacant=1, rules=9) as cluster:
     os.chdir(cluster.directory)
     first = cluster.members[0]
@@ -149,3 +171,4 @@ with Cluster(6, vacant=1, rules=9) as cluster:
     a_service_gets_through_growth()
     ballots_have_the_names_of_their_time()
     one_case_is_cut_out()
+    the_bound_is_checked_on_what_was_certified()

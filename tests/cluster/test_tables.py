@@ -159,7 +159,7 @@ def bad_partners_are_named() -> None:
     said = run("status", "--check", expect=1)
     assert "m2 contradicted" in said and f"export {first.directory} --topic t --format ballots" in said, said
     assert "THIS MEMBER CONTRADICTS" in cluster.run("status", cluster.members[2].directory)
-    ballots = rows(run("export", "--topic", "t", "--format", "ballots"))
+    ballots = [row[:4] for row in rows(run("export", "--topic", "t", "--format", "ballots"))]
     assert len(ballots) == len(set(map(tuple, ballots))) == 1 + 4 * (DAY + 8)
     assert ["hard", "m3", "", "0"] in ballots and ballots[-2] == [f"day{DAY - 1}", "m2", "mule", "90"]
     adopt(window=0.2, one_in=50)

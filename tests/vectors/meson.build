@@ -21,3 +21,5 @@ test('claims command', find_program('python3'), args: files('claims/test_command
   depends: [claims, credimus], suite: ['vectors', 'slow'])
 test('claims by the manual', find_program('python3'), args: files('claims/test_page.py'), env: claims_environment,
   depends: [claims, credimus], suite: ['vectors', 'slow'])
+test('claims review', find_program('python3'), args: files('claims/test_review.py'), env: claims_environment,
+  depends: credimus, suite: ['vectors', 'slow'])

@@ -222,12 +222,11 @@ int confined_run(struct confined_job *job, int (*work)(const struct invocation *
     return confined_conclude(&parent, is_sound, child_end(&parent.child, !is_sound));
 }
 
-int confined_run_offline(const struct invocation *invocation, const char *const more[2], const char *folder,
+int confined_run_offline(const struct invocation *invocation, const char *const more[3], const char *folder,
                          const char *output, int (*work)(const struct invocation *invocation)) {
     struct confined_job job = confined_job_of(invocation);
     for (uint32_t i = 0; i < invocation->arguments_count; i++) confined_add(&job, invocation->arguments[i]);
-    confined_add(&job, more[0]);
-    confined_add(&job, more[1]);
+    for (uint32_t i = 0; i < 3; i++) confined_add(&job, more[i]);
     confined_add_folder(&job, folder);
     job.output = output;
     int code = confined_run(&job, work);

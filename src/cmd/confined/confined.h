@@ -63,7 +63,7 @@ void confined_add_folder(struct confined_job *job, const char *place);
  * enters the sandbox and returns what `work` returns. */
 int confined_run(struct confined_job *job, int (*work)(const struct invocation *invocation));
 /* The same for a command that needs no member: its arguments, `more` and `folder` are read, and `output` is written. */
-int confined_run_offline(const struct invocation *invocation, const char *const more[2], const char *folder,
+int confined_run_offline(const struct invocation *invocation, const char *const more[3], const char *folder,
                          const char *output, int (*work)(const struct invocation *invocation));
 /* Warns once of what a child's sandbox lacks. False, after the error, if --sandbox forbids that. */
 bool confined_accepts(const struct invocation *invocation, unsigned missing);

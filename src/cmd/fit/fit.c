@@ -12,6 +12,7 @@
 #include "cmd/import/guide_options.h"
 #include "cmd/terminal/screen.h"
 #include "fit/judges.h"
+#include "import/jury/certified.h"
 #include "import/jury/exported.h"
 #include "import/weigh/ballots.h"
 #include "quorum/quorum.h"
@@ -22,6 +23,7 @@ enum {
     OPTION_ANSWERS,
     OPTION_ONE_IN,
     OPTION_BY_CLASS,
+    OPTION_GENESIS,
     OPTION_OUTPUT,
     OPTION_HYPOTHESES,
     OPTION_MEMBER,
@@ -40,6 +42,7 @@ static const struct option_spec options[] = {
     {"one-in", "K",
      "try a calibrated jury, in which at most 1 case in K gets a wrong verdict, if cases are like the known ones", 0},
     {"by-class", NULL, "for a calibrated jury: the bound holds within each true class", 0},
+    {"genesis", "FILE", "the files are a jury's certificates: verify them by this trust file or genesis.json", 0},
     {"output", "FILE", "write the terms, for `credimus topic propose --terms`", 'o'},
     {"hypotheses", "A,B,...", "the jury's answers (default: as the first file has them)", 0},
     {"member", "JUDGE=MEMBER...", "the member that casts this judge's votes (default: the one of the same name)", 0},
@@ -340,7 +343,7 @@ static int fit_work(const struct invocation *invocation) {
     struct input first;
     uint64_t one_in = 0;
     engine_begin(invocation, &run);
-    if (plain != NULL && option_given(invocation, OPTION_ONE_IN))
+    if (plain != NULL && (option_given(invocation, OPTION_ONE_IN) || option_given(invocation, OPTION_GENESIS)))
         return command_misuse(
             invocation, "--%s is not for a calibrated jury, whose only terms are --one-in and --by-class", plain);
     int code = fit_take_plan(invocation, &plan);
@@ -348,20 +351,24 @@ static int fit_work(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
     if (code == COMMAND_DONE) code = engine_exit(&run, input_load(&run.importer, invocation->arguments[0], &first));
     if (code != COMMAND_DONE) return code;
-    const struct fit_odds_wish wish = {.answers = option_text(invocation, OPTION_ANSWERS, NULL),
-                                       .hypotheses = option_text(invocation, OPTION_HYPOTHESES, NULL),
-                                       .one_in = (uint32_t)one_in,
-                                       .is_by_class = option_given(invocation, OPTION_BY_CLASS),
-                                       .is_ballots =
-                                           plain == NULL && exported_is_ballots(slice_of(first.text, first.bytes))};
+    const bool is_certified = option_given(invocation, OPTION_GENESIS) || certified_is_named(&first);
+    const struct fit_odds_wish wish = {
+        .answers = option_text(invocation, OPTION_ANSWERS, NULL),
+        .hypotheses = option_text(invocation, OPTION_HYPOTHESES, NULL),
+        .genesis = option_text(invocation, OPTION_GENESIS, NULL),
+        .one_in = (uint32_t)one_in,
+        .is_certified = is_certified,
+        .is_by_class = option_given(invocation, OPTION_BY_CLASS),
+        .is_ballots = is_certified || (plain == NULL && exported_is_ballots(slice_of(first.text, first.bytes)))};
     code = wish.is_ballots || one_in > 0 ? fit_odds_run(&run, &first, &wish) : fit_plain(&run, &first, &plan);
     input_free(&first);
     return code;
 }
 
 static int fit_run(const struct invocation *invocation) {
-    return confined_run_offline(invocation, (const char *[2]){option_text(invocation, OPTION_ANSWERS, NULL)}, NULL,
-                                option_text(invocation, OPTION_OUTPUT, NULL), fit_work);
+    const char *const more[3] = {option_text(invocation, OPTION_ANSWERS, NULL),
+                                 option_text(invocation, OPTION_GENESIS, NULL)};
+    return confined_run_offline(invocation, more, NULL, option_text(invocation, OPTION_OUTPUT, NULL), fit_work);
 }
 
 const struct command command_fit = {
@@ -373,7 +380,7 @@ const struct command command_fit = {
         "The report shows each judge's strength, who errs with whom, and how the verdicts fare on answers that the fit has not seen. "
         "That track record goes into the terms, and from there into certificates.\n"
         "With --one-in, the files hold models' scores, and the report shows what several odds would decide in a calibrated jury. "
-        "Given such a jury's exported ballots, it checks each member's odds and the group's bound.",
+        "Given such a jury's certificates or exported ballots, it checks each member's odds and the group's bound.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = MEMBERS_MAX,

@@ -76,10 +76,14 @@ static void odds_view_choices(const json_t *report, const json_t *judges, const 
 
 /* Ballots. */
 
+static bool odds_view_finds(const json_t *row, const char *finding) {
+    return strcmp(reply_text(json_object_get(row, "check"), "finding", ""), finding) == 0;
+}
+
 /* Ends a row. Returns whether its claim is broken. */
 static bool odds_view_check(const json_t *row) {
     const json_t *check = json_object_get(row, "check");
-    const bool is_broken = strcmp(reply_text(check, "finding", ""), "broken") == 0;
+    const bool is_broken = odds_view_finds(row, "broken");
     (void)printf("%9lld%9lld%9lld  %s", reply_whole(check, "odds"), reply_whole(check, "wrong"),
                  reply_whole(check, "allowed"), is_broken ? "BROKEN" : reply_text(check, "finding", ""));
     if (json_is_string(json_object_get(check, "class")))
@@ -88,14 +92,38 @@ static bool odds_view_check(const json_t *row) {
     return is_broken;
 }
 
+static void odds_view_end(const char *word, const json_t *one) {
+    char subject[SUBJECT_BYTES_MAX + 1];
+    const char *time = reply_text(one, "time", "");
+    (void)printf("  %-4s case %lld, \"%s\"%s%s\n", word, reply_whole(one, "number"),
+                 screen_cleaned(reply_text(one, "subject", ""), subject, sizeof subject),
+                 time[0] != '\0' ? ", sealed at " : "", time);
+}
+
+static void odds_view_stretch(const json_t *stretch) {
+    const json_t *check = json_object_get(stretch, "check");
+    if (reply_whole(check, "wrong") < 2) return;
+    (void)printf("\nThe worst stretch at 1 in %lld has %lld wrong of %lld: %s\n", reply_whole(check, "odds"),
+                 reply_whole(check, "wrong"), reply_whole(check, "cases"),
+                 odds_view_finds(stretch, "broken") ? "TOO MANY FOR CHANCE, so the cases or the models changed"
+                                                    : "some such run is to be expected");
+    odds_view_end("from", json_object_get(stretch, "first"));
+    odds_view_end("to", json_object_get(stretch, "last"));
+}
+
 static void odds_view_checks(const json_t *judges, const json_t *rows) {
-    bool has_bad_member = false, is_broken = false;
-    (void)printf("\nEach member's odds, where they fare worst\n  %-*s   CASES     RIGHT     ODDS    WRONG  ALLOWED\n",
-                 ODDS_NAME_COLUMNS, "MEMBER");
+    bool has_bad_member = false, is_unclear = false, is_broken = false;
+    if (json_array_size(judges) == 0)
+        (void)puts("To check the members too, save tables with --ballots.");
+    else
+        (void)printf(
+            "\nEach member's odds, where they fare worst\n  %-*s   CASES     RIGHT     ODDS    WRONG  ALLOWED\n",
+            ODDS_NAME_COLUMNS, "MEMBER");
     for (size_t j = 0; j < json_array_size(judges); j++) {
         odds_view_name(json_array_get(judges, j), "judge");
         odds_view_share(json_array_get(judges, j), "right");
         has_bad_member |= odds_view_check(json_array_get(judges, j));
+        is_unclear |= odds_view_finds(json_array_get(judges, j), "unclear");
     }
     (void)printf("\nThe group's bound\n  %*s   CASES   DECIDED     1 IN    WRONG  ALLOWED\n", ODDS_NAME_COLUMNS, "");
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -103,19 +131,35 @@ static void odds_view_checks(const json_t *judges, const json_t *rows) {
         odds_view_share(json_array_get(rows, i), "decided");
         is_broken |= odds_view_check(json_array_get(rows, i));
     }
+    for (size_t i = 0; i < json_array_size(rows); i++)
+        odds_view_stretch(json_object_get(json_array_get(rows, i), "worst_stretch"));
+    if (is_unclear)
+        (void)puts(
+            "\nUnclear odds fail in these rows, but liars could have picked the rows. Give all of the jury's tables, once its open cases are sealed.");
     if (has_bad_member)
         (void)printf(
             "\nBroken odds mean drift, a faulty model or a liar. Ask that member to check its columns and renew its known answers.\n");
     if (is_broken)
         (void)printf(
-            "\nThe bound did not hold, unless these answers were picked for being hard. Don't rely on it until the members' odds are kept.\n");
+            "\nThe bound did not hold in these rows, unless these answers were picked for being hard. Don't rely on it until the members' odds are kept.\n");
 }
 
 void fit_odds_print(const json_t *report) {
     const json_t *judges = json_object_get(report, "judges"), *rows = json_object_get(report, "odds");
-    (void)printf("A jury of %zu, and %lld cases with known answers.\n", json_array_size(judges),
-                 reply_whole(json_array_get(rows, 0), "cases"));
-    if (strcmp(reply_text(report, "input", ""), "ballots") == 0)
+    const json_t *sealed = json_object_get(report, "sealed");
+    const bool is_ballots = strcmp(reply_text(report, "input", ""), "ballots") == 0;
+    if (sealed != NULL)
+        (void)printf("%lld %s, and %lld with known answers.\n", reply_whole(sealed, "count"),
+                     json_is_true(json_object_get(sealed, "certified")) ? "certified cases"
+                                                                        : "sealed cases, by one member's word",
+                     reply_whole(report, "shared"));
+    else
+        (void)printf("A jury of %zu, and %lld cases with known answers.\n", json_array_size(judges),
+                     reply_whole(json_array_get(rows, 0), "cases"));
+    if (is_ballots && sealed == NULL)
+        (void)puts(
+            "These ballots lack the jury's verdicts, so they are decided again. That is right only if no member or term changed.");
+    if (is_ballots)
         odds_view_checks(judges, rows);
     else
         odds_view_choices(report, judges, rows);

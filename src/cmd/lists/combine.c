@@ -262,7 +262,7 @@ static int combine_run(const struct invocation *invocation) {
     const char *output = option_text(invocation, COMBINE_OUTPUT, NULL);
     /* A zone's serial counts on from the file that is replaced. */
     bool is_zone = strcmp(option_text(invocation, COMBINE_FORMAT, ""), "rpz") == 0;
-    const char *const more[] = {
+    const char *const more[3] = {
         is_zone ? output : option_text(invocation, COMBINE_TERMS, NULL),
         option_text(invocation, COMBINE_LIKE, option_text(invocation, COMBINE_ANSWERS, NULL))};
     return confined_run_offline(invocation, more, list_output_value(invocation, "allow"), output, combine_work);

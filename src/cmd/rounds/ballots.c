@@ -7,6 +7,7 @@
 #include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
+#include "import/jury/exported.h"
 #include "publish/case_table.h"
 #include "text/stream.h"
 #include "wire/docket.h"
@@ -18,28 +19,52 @@ struct ballots_run {
     uint64_t end; /* the cases that were sealed at the start; a busy jury would never run out */
     size_t cases;
     size_t ballots;
+    bool has_verdicts; /* a member of release 0.6 does not say under which terms it sealed a case */
     bool is_done;
 };
 
-static void ballots_put_row(FILE *out, const char *subject, const json_t *ballot) {
+static void ballots_put_row(FILE *out, const json_t *one, const json_t *ballot) {
     char place[CASE_VIEW_PLACE_BYTES];
-    const char *const cells[] = {subject, case_view_voter(ballot, place), reply_text(ballot, "vote", "")};
+    const char *const cells[] = {reply_text(one, "subject", ""), case_view_voter(ballot, place),
+                                 reply_text(ballot, "vote", "")};
     for (size_t i = 0; i < sizeof cells / sizeof *cells; i++) {
         case_table_put_cell(out, slice_of_text(cells[i]));
         (void)fputc(',', out);
     }
-    (void)fprintf(out, "%lld\n", reply_whole(ballot, "odds"));
+    (void)fprintf(out, "%lld", reply_whole(ballot, "odds"));
 }
 
-static int ballots_write(struct ballots_run *run, const json_t *cases) {
+/* A column of bare classes would pass for one more judge wherever the file is read as votes. */
+static void ballots_put_verdict(FILE *out, const json_t *page, const json_t *one) {
+    const char *outcome = reply_text(one, "outcome", NULL);
+    char verdict[HYPOTHESIS_BYTES_MAX + sizeof EXPORTED_DECIDED] = EXPORTED_UNDECIDED;
+    if (outcome != NULL) (void)snprintf(verdict, sizeof verdict, EXPORTED_DECIDED "%s", outcome);
+    const char *const cells[] = {reply_text(one, "position", ""), verdict, reply_text(one, "time", "")};
+    for (size_t i = 0; i < sizeof cells / sizeof *cells; i++) {
+        (void)fputc(',', out);
+        case_table_put_cell(out, slice_of_text(cells[i]));
+    }
+    (void)fprintf(out, ",%lld,%lld,", reply_whole(one, "one_in"), reply_whole(one, "members"));
+    if (reply_whole(page, "begun") > 0) (void)fprintf(out, "%lld", reply_whole(page, "begun"));
+}
+
+static int ballots_write(struct ballots_run *run, const json_t *page) {
+    const json_t *cases = json_object_get(page, "cases");
     char *text = NULL;
     size_t bytes = 0;
     FILE *out = run->output.path != NULL ? stream_open(&text, &bytes) : stdout;
-    if (run->position[0] == '\0') (void)fputs("subject,member,vote,odds\n", out);
+    if (run->position[0] == '\0') {
+        run->has_verdicts = json_array_size(cases) == 0 || reply_whole(json_array_get(cases, 0), "one_in") > 0;
+        (void)fprintf(out, "subject,member,vote,odds%s\n",
+                      run->has_verdicts ? ",position,sealed_as,sealed_at,jury_one_in,jury_size,jury_begun" : "");
+    }
     for (size_t i = 0; i < json_array_size(cases); i++, run->cases++) {
         const json_t *one = json_array_get(cases, i), *ballots = json_object_get(one, "ballots");
-        for (size_t b = 0; b < json_array_size(ballots); b++, run->ballots++)
-            ballots_put_row(out, reply_text(one, "subject", ""), json_array_get(ballots, b));
+        for (size_t b = 0; b < json_array_size(ballots); b++, run->ballots++) {
+            ballots_put_row(out, one, json_array_get(ballots, b));
+            if (run->has_verdicts) ballots_put_verdict(out, page, one);
+            (void)fputc('\n', out);
+        }
     }
     /* main says why standard output failed. */
     if (run->output.path == NULL) return fflush(out) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
@@ -59,7 +84,7 @@ static int ballots_take_page(struct ballots_run *run, const json_t *page) {
                               "the member's answer is not the next page of cases");
     if (run->position[0] == '\0') run->end = (uint64_t)reply_whole(page, "sealed");
     run->is_done = !has_more || run->reached >= run->end;
-    int code = ballots_write(run, json_object_get(page, "cases"));
+    int code = ballots_write(run, page);
     (void)snprintf(run->position, sizeof run->position, "%s", position);
     return code;
 }

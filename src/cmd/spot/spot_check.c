@@ -10,6 +10,7 @@
 #include "cmd/import/guide_options.h"
 #include "cmd/spot/spot_job.h"
 #include "conformal/lottery.h"
+#include "import/jury/certified.h"
 #include "import/jury/known.h"
 #include "import/weigh/offline.h"
 #include "publish/case_table.h"
@@ -29,6 +30,7 @@ static const struct option_spec options[] = {
     {"confidence", "PERCENT", "the bound holds for this very table, in so many of 100 draws", 0},
     {"by-class", NULL, "the bound holds within each true class", 0},
     {"hypotheses", "A,B,...", "the classes (default: those that the files name)", 0},
+    {"genesis", "FILE", "the files are a jury's certificates: verify them by this trust file or genesis.json", 0},
     GUIDE_SCORES_SPEC,
     GUIDE_OPTION_SPECS,
     {0},
@@ -51,6 +53,7 @@ static bool spot_is_same_file(const char *a, const char *b) {
 static int spot_check_files(const struct invocation *invocation) {
     const char *output = option_text(invocation, SPOT_OUTPUT, NULL);
     bool is_read = spot_is_same_file(output, option_text(invocation, SPOT_SAMPLE, NULL)) ||
+                   spot_is_same_file(output, option_text(invocation, SPOT_GENESIS, NULL)) ||
                    spot_is_same_file(output, option_text(invocation, SPOT_ANSWERS, NULL));
     for (uint32_t i = 0; i < invocation->arguments_count; i++) {
         is_read |= spot_is_same_file(output, invocation->arguments[i]);
@@ -167,6 +170,29 @@ static void spot_gather_votes(struct spot_job *job) {
                                          lineup->count, lineup->judges_count, lineup->classes};
 }
 
+/* A member with a proof against it is taken to have said nothing, so it is no witness either. */
+static enum status spot_load_certified(struct spot_job *job, struct input *first) {
+    const struct invocation *invocation = job->run.invocation;
+    const struct minutes_files files = {invocation->arguments, invocation->arguments_count, first, NULL,
+                                        job->warnings};
+    const struct lineup *lineup = &job->predictions.lineup;
+    job->minutes.predictions = &job->predictions;
+    enum status status =
+        certified_load(&job->run.importer, &files, option_text(invocation, SPOT_GENESIS, NULL), &job->minutes);
+    input_free(first);
+    TRY(status);
+    if (lineup->judges_count == 0)
+        return importer_fail(&job->run.importer, STATUS_MISSING,
+                             "there are no ballots here; save the table with `credimus certificate --ballots`");
+    for (uint32_t j = 0; j < lineup->judges_count; j++) {
+        if (!spot_has_proof(job, j)) continue;
+        memset(lineup->judges[j].answers, (uint8_t)LINEUP_MISSING, lineup->count);
+        known_warn(job->warnings, "the group holds a proof against %s, so its ballots get no weight",
+                   json_string_value(job->predictions.names[j]));
+    }
+    return STATUS_OK;
+}
+
 static enum status spot_load_votes(struct spot_job *job) {
     const struct invocation *invocation = job->run.invocation;
     struct importer *importer = &job->run.importer;
@@ -174,8 +200,11 @@ static enum status spot_load_votes(struct spot_job *job) {
     job->predictions = (struct predictions){
         .hypotheses = evidence_list(option_text(invocation, SPOT_HYPOTHESES, NULL), ','), .ignores_truth = true};
     TRY(input_load(importer, invocation->arguments[0], &first));
-    TRY(predictions_load(importer, invocation->arguments, invocation->arguments_count, &first, NULL,
-                         &job->predictions));
+    if (option_given(invocation, SPOT_GENESIS) || certified_is_named(&first))
+        TRY(spot_load_certified(job, &first));
+    else
+        TRY(predictions_load(importer, invocation->arguments, invocation->arguments_count, &first, NULL,
+                             &job->predictions));
     if (job->predictions.crowded != NULL)
         return importer_fail(
             importer, STATUS_CONFLICT,
@@ -351,6 +380,7 @@ static int spot_work(const struct invocation *invocation) {
                            job.fates,      job.verdicts.answers, job.verdicts.odds};
     for (size_t i = 0; i < sizeof owned / sizeof *owned; i++) free(owned[i]);
     input_free(&job.sample);
+    minutes_free(&job.minutes);
     checked_free(&job.checked);
     predictions_free(&job.predictions);
     json_decref(job.warnings);
@@ -359,7 +389,8 @@ static int spot_work(const struct invocation *invocation) {
 
 static int spot_run(const struct invocation *invocation) {
     const char *const more[] = {option_text(invocation, SPOT_SAMPLE, NULL),
-                                option_text(invocation, SPOT_ANSWERS, NULL)};
+                                option_text(invocation, SPOT_ANSWERS, NULL),
+                                option_text(invocation, SPOT_GENESIS, NULL)};
     return confined_run_offline(invocation, more, spot_old_output(invocation),
                                 option_text(invocation, SPOT_OUTPUT, NULL), spot_work);
 }
@@ -369,7 +400,7 @@ const struct command command_spot_check = {
     .arguments = "FILE...",
     .help = "Decide models' cases, with errors bounded by a checked sample",
     .more =
-        "Each FILE has one member's predictions, or a single one has all. First --draw a sample, and fill in its column \"truth\". "
+        "Each FILE has one member's predictions, or a single one has all, or they are a jury's certificates with ballots. First --draw a sample, and fill in its column \"truth\". "
         "Then give the same files with --sample. Half of the sample gives each member its weight, and the other half shows how far their pooled belief can be trusted. "
         "The bound holds whatever the files say, even if cases drift or members lie.",
     .options = options,

@@ -4,6 +4,7 @@
 
 #include "cmd/import/engine.h"
 #include "import/jury/checked.h"
+#include "import/jury/minutes.h"
 
 enum {
     SPOT_OUTPUT,
@@ -15,7 +16,8 @@ enum {
     SPOT_ONE_IN,
     SPOT_CONFIDENCE,
     SPOT_BY_CLASS,
-    SPOT_HYPOTHESES
+    SPOT_HYPOTHESES,
+    SPOT_GENESIS
 };
 
 struct spot_job {
@@ -25,6 +27,7 @@ struct spot_job {
     struct sample_sheet sheet; /* a new draw has only its stamp */
 
     struct predictions predictions;
+    struct minutes minutes;      /* empty unless the files are certificates */
     struct credimus_votes votes; /* borrows the next four */
     struct credimus_guesses members[MEMBERS_MAX];
     const char *classes[HYPOTHESES_MAX];
@@ -38,6 +41,10 @@ struct spot_job {
     struct credimus_spot_report report;
     json_t *warnings;
 };
+
+static inline bool spot_has_proof(const struct spot_job *job, uint32_t member) {
+    return json_object_get(job->minutes.guilty, json_string_value(job->predictions.names[member])) != NULL;
+}
 
 /* Warns of the cases that have no class, and returns how many there are. */
 uint32_t spot_warn_of_answers(struct spot_job *job);

@@ -219,7 +219,8 @@ static json_t *spot_find_reasons(const struct spot_job *job) {
 /* A member with a file of its own goes by that, since inside it could take another's name. A URL may hold a secret. */
 static json_t *spot_name_member(const struct spot_job *job, uint32_t m) {
     const struct invocation *invocation = job->run.invocation;
-    if (invocation->arguments_count == 1 || invocation->arguments_count != job->votes.members_count)
+    if (job->minutes.jury != NULL || invocation->arguments_count == 1 ||
+        invocation->arguments_count != job->votes.members_count)
         return json_incref(job->predictions.names[m]);
     return options_is_url(invocation->arguments[m]) ? json_sprintf("file %u", m + 1)
                                                     : command_json_text(invocation->arguments[m]);
@@ -229,14 +230,40 @@ static json_t *spot_name_member(const struct spot_job *job, uint32_t m) {
 static json_t *spot_list_members(const struct spot_job *job) {
     const struct credimus_spot_member *all = job->report.members;
     json_t *members = json_array();
+    double weights[MEMBERS_MAX];
     for (uint32_t m = 0; m < job->votes.members_count; m++) {
         size_t place = 0;
-        for (uint32_t before = 0; before < m; before++) place += all[before].weight >= all[m].weight;
+        weights[m] = spot_has_proof(job, m) ? 0 : all[m].weight;
+        for (uint32_t before = 0; before < m; before++) place += weights[before] >= weights[m];
         MUST(json_array_insert_new(members, place,
                                    json_pack("{s:o, s:f, s:i, s:i}", "member", spot_name_member(job, m), "weight",
-                                             all[m].weight, "votes", (int)all[m].votes, "right", (int)all[m].right)));
+                                             weights[m], "votes", (int)all[m].votes, "right", (int)all[m].right)));
     }
     return members;
+}
+
+static int spot_compare_rows(const void *a, const void *b) {
+    return (*(const uint32_t *)a > *(const uint32_t *)b) - (*(const uint32_t *)a < *(const uint32_t *)b);
+}
+
+/* The certified verdicts owe nothing to the sample, so all of it that is filled in tests them, against their weakest bound. */
+static json_t *spot_judge_jury(const struct spot_job *job) {
+    const struct review *review = &job->minutes.review;
+    struct odds_score score = {0};
+    uint32_t one_in = ONE_IN_MAX;
+    for (const struct review_case *one = review->cases; one < review->cases + review->count; one++) {
+        const uint32_t row = (uint32_t)one->at, *drawn = bsearch(&row, job->draw->sample, job->draw->stamp.size,
+                                                                 sizeof row, spot_compare_rows);
+        if (drawn == NULL) continue;
+        const size_t i = (size_t)(drawn - job->draw->sample);
+        if (job->checked.truths[i] < 0 && job->checked.strangers[i] == NULL) continue;
+        odds_count_case(&score, one->outcome >= 0, one->outcome == job->checked.truths[i]);
+        if (one->one_in < one_in) one_in = one->one_in;
+    }
+    const struct review_claim claim = {one_in, score.cases, score.wrong, .truth = ODDS_ALL};
+    return json_pack("{s:i, s:i, s:i, s:i, s:s}", "cases", (int)score.cases, "decided", (int)score.decided, "wrong",
+                     (int)score.wrong, "one_in", (int)one_in, "finding",
+                     review_finding_name(review_verdicts(claim, 1).finding));
 }
 
 json_t *spot_report_verdicts(struct spot_job *job) {
@@ -254,5 +281,6 @@ json_t *spot_report_verdicts(struct spot_job *job) {
                           "decided", (int)found->tested_decided, "wrong", (int)found->tested_wrong, "blank",
                           spot_list_lacking(job, false, NULL), "unknown", spot_list_lacking(job, true, NULL),
                           "members", spot_list_members(job), "reasons", spot_find_reasons(job))));
+    if (job->minutes.jury != NULL) MUST(json_object_set_new(report, "jury", spot_judge_jury(job)));
     return report;
 }

@@ -1,7 +1,5 @@
 #include "fit/odds_trial.h"
 
-#include <math.h>
-
 #include "quorum/quorum.h"
 #include "quorum/tally.h"
 #include "text/array.h"
@@ -122,7 +120,7 @@ static void odds_pick_liars(const struct odds_search *search, bool withholds) {
     }
 }
 
-static void odds_count_case(struct odds_score *score, bool is_decided, bool is_right) {
+void odds_count_case(struct odds_score *score, bool is_decided, bool is_right) {
     score->cases++;
     score->decided += is_decided;
     score->wrong += is_decided && !is_right;
@@ -153,60 +151,4 @@ void odds_trial_run(const struct lineup *lineup, uint32_t one_in, struct odds_tr
         odds_pick_liars(&search, true);
     }
     free(search.stakes);
-}
-
-/* Claims. */
-
-/* A judge has at least that many known answers, less one. */
-static uint32_t odds_highest(const struct lineup *lineup, const struct lineup_judge *judge) {
-    uint32_t highest = 0;
-    for (size_t at = 0; at < lineup->count; at++)
-        if (judge->answers[at] >= 0 && judge->odds[at] > highest) highest = judge->odds[at];
-    return highest;
-}
-
-/* Odds hold on average over the draw of known answers. If they rest on the r surest mistakes, an honest judge's own rate is
- * about gamma with shape r, and so its count is negative binomial. The surprise is the exponent of Chernoff's bound for that. */
-static void odds_keep_worse(struct odds_claim claim, uint64_t mistakes, struct odds_claim *worst) {
-    const double allowed = (double)claim.cases / claim.odds, wrong = claim.wrong, r = fmax(1, (double)mistakes);
-    if (claim.cases == 0) return;
-    if (wrong > allowed)
-        claim.surprise = wrong * log(wrong / allowed) - (wrong + r) * log((wrong + r) / (allowed + r));
-    const bool is_nearer = worst->cases == 0 || wrong / allowed > (double)worst->wrong * worst->odds / worst->cases;
-    if (claim.surprise > worst->surprise || (worst->surprise == 0 && is_nearer)) *worst = claim;
-}
-
-struct odds_claim odds_check_judge(const struct lineup *lineup, const struct lineup_judge *judge, bool is_by_class) {
-    uint32_t cases[ODDS_ALL + 1] = {0}, wrong[ODDS_ALL + 1][ODDS_RUNGS] = {{0}};
-    const uint32_t highest = odds_highest(lineup, judge);
-    struct odds_claim worst = {.odds = odds_ladder(0), .truth = ODDS_ALL};
-    for (size_t at = 0; at < lineup->count; at++) {
-        if (!lineup_is_known(lineup, judge, at)) continue;
-        const uint8_t truth = (uint8_t)lineup->truths[at];
-        cases[truth]++;
-        cases[ODDS_ALL]++;
-        if (judge->answers[at] < 0 || judge->answers[at] == lineup->truths[at]) continue;
-        for (uint32_t rung = 0; rung < ODDS_RUNGS && odds_ladder(rung) <= judge->odds[at]; rung++) {
-            wrong[truth][rung]++;
-            wrong[ODDS_ALL][rung]++;
-        }
-    }
-    for (uint32_t truth = is_by_class ? 0 : ODDS_ALL; truth <= ODDS_ALL; truth++)
-        for (uint32_t rung = 0; rung < ODDS_RUNGS; rung++)
-            odds_keep_worse((struct odds_claim){odds_ladder(rung), cases[truth], wrong[truth][rung], truth, 0},
-                            highest / odds_ladder(rung), &worst);
-    return worst;
-}
-
-/* Members may share their known answers, so the jury's luck can be that of one of them. */
-struct odds_claim odds_check_jury(const struct lineup *lineup, uint32_t one_in, const struct odds_trial *trial,
-                                  bool is_by_class) {
-    struct conformal_ballot highest[MEMBERS_MAX] = {{0}};
-    struct odds_claim worst = {.odds = one_in, .truth = ODDS_ALL};
-    for (uint32_t j = 0; j < lineup->judges_count; j++) highest[j].odds = odds_highest(lineup, &lineup->judges[j]);
-    const uint32_t reachable = conformal_leader(highest, lineup->judges_count, lineup->judges_count).odds;
-    for (uint32_t truth = is_by_class ? 0 : ODDS_ALL; truth <= ODDS_ALL; truth++)
-        odds_keep_worse((struct odds_claim){one_in, trial->of[truth].cases, trial->of[truth].wrong, truth, 0},
-                        reachable / one_in, &worst);
-    return worst;
 }

@@ -1,22 +1,38 @@
 #include "import/jury/exported.h"
 
-#include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
+#include "codec/rfc3339.h"
 #include "reader/evidence/vote.h"
 #include "reader/table/sheet.h"
 #include "text/scan.h"
 #include "wire/field.h"
 #include "wire/item.h"
+#include "wire/line.h"
 
-enum { EXPORTED_SUBJECT, EXPORTED_MEMBER, EXPORTED_VOTE, EXPORTED_ODDS, EXPORTED_COLUMNS };
+/* Release 0.6 wrote only those before the position. */
+enum {
+    EXPORTED_SUBJECT,
+    EXPORTED_MEMBER,
+    EXPORTED_VOTE,
+    EXPORTED_ODDS,
+    EXPORTED_POSITION,
+    EXPORTED_OUTCOME,
+    EXPORTED_TIME,
+    EXPORTED_ONE_IN,
+    EXPORTED_HEADS,
+    EXPORTED_BEGUN,
+    EXPORTED_COLUMNS
+};
 enum { EXPORTED_HEADER_BYTES = 8192 };
 
 static bool exported_open(char *text, size_t bytes, struct sheet *ret_sheet) {
-    static const struct sheet_column columns[] = {{{"subject"}}, {{"member"}}, {{"vote"}}, {{"odds"}}};
+    static const struct sheet_column columns[] = {
+        {{"subject"}},   {{"member"}},    {{"vote"}},        {{"odds"}},      {{"position"}},
+        {{"sealed_as"}}, {{"sealed_at"}}, {{"jury_one_in"}}, {{"jury_size"}}, {{"jury_begun"}}};
     struct blame unused;
     return bytes > 0 && sheet_open(text, bytes, columns, EXPORTED_COLUMNS, ret_sheet, &unused) == STATUS_OK &&
-           memchr(ret_sheet->has, false, EXPORTED_COLUMNS) == NULL;
+           memchr(ret_sheet->has, false, EXPORTED_POSITION) == NULL;
 }
 
 bool exported_is_ballots(struct slice text) {
@@ -31,50 +47,61 @@ bool exported_is_ballots(struct slice text) {
     return true;
 }
 
-static enum status exported_place_class(json_t *hypotheses, struct slice name, uint64_t line, int8_t *ret_class,
-                                        struct blame *ret_blame) {
-    uint32_t h = 0;
-    while (h < json_array_size(hypotheses) && !slice_equal(vote_hypothesis(hypotheses, h), name)) h++;
-    if (h >= HYPOTHESES_MAX)
-        return blame_line(ret_blame, line, STATUS_TOO_MANY, "a jury has at most %d classes", HYPOTHESES_MAX);
-    if (h == json_array_size(hypotheses))
-        MUST(json_array_append_new(hypotheses, json_stringn((const char *)name.data, name.bytes)));
-    *ret_class = (int8_t)h;
+static enum status exported_take_numbers(struct minutes *minutes, const struct slice *cells,
+                                         struct review_case *one) {
+    struct slice check = cells[EXPORTED_POSITION];
+    uint64_t begun, time_us;
+    TRY(line_decimal(line_take_until(&check, '-'), &one->number));
+    TRY(bytes_from_hex(check, (uint8_t *)&one->check, sizeof one->check));
+    TRY(line_count(vote_whole(cells[EXPORTED_ONE_IN]), ONE_IN_MIN, ONE_IN_MAX, &one->one_in));
+    TRY(line_count(vote_whole(cells[EXPORTED_HEADS]), 1, MEMBERS_MAX, &one->heads));
+    if (one->number == 0 || one->number > INT64_MAX) return STATUS_BAD_VALUE;
+    /* It is only shown, and a spreadsheet may have rewritten it. */
+    if (rfc3339_read(cells[EXPORTED_TIME], &time_us) == STATUS_OK) one->time_s = time_us / 1000000;
+    if (cells[EXPORTED_BEGUN].bytes == 0) return STATUS_OK;
+    TRY(line_decimal(vote_whole(cells[EXPORTED_BEGUN]), &begun));
+    minutes_add_count(minutes, one->number, begun);
     return STATUS_OK;
 }
 
-static enum status exported_take(struct predictions *predictions, const struct slice *cells, uint64_t line,
+static enum status exported_take_verdict(struct minutes *minutes, const struct slice *cells, uint64_t line,
+                                         struct review_case *one, struct blame *ret_blame) {
+    const struct slice cell = cells[EXPORTED_OUTCOME];
+    const size_t start = strlen(EXPORTED_DECIDED);
+    const bool is_decided = cell.bytes > start && memcmp(cell.data, EXPORTED_DECIDED, start) == 0;
+    const struct slice outcome = is_decided ? slice_of(cell.data + start, cell.bytes - start) : cell;
+    if (exported_take_numbers(minutes, cells, one) != STATUS_OK ||
+        !(is_decided ? field_text_valid(outcome, SUBJECT_BYTES_MAX)
+                     : slice_equal(cell, slice_of_text(EXPORTED_UNDECIDED))))
+        return blame_line(ret_blame, line, STATUS_BAD_VALUE,
+                          "the columns from \"position\" on are not as `credimus export` writes them");
+    return is_decided ? minutes_place_class(minutes, outcome, line, &one->outcome, ret_blame) : STATUS_OK;
+}
+
+static enum status exported_take(struct minutes *minutes, const struct slice *cells, bool has_verdict, uint64_t line,
                                  struct blame *ret_blame) {
-    struct lineup *lineup = &predictions->lineup;
+    struct review_case one = {.outcome = -1, .has_ballots = true};
     const struct slice member = cells[EXPORTED_MEMBER], vote = cells[EXPORTED_VOTE];
     int8_t answer = LINEUP_ABSTAINS;
     int64_t odds = 0;
-    uint32_t j = 0;
-    size_t at = 0;
     if (!field_text_valid(member, SUBJECT_BYTES_MAX) ||
         (vote.bytes > 0 && !field_text_valid(vote, SUBJECT_BYTES_MAX)))
         return blame_line(ret_blame, line, STATUS_BAD_VALUE, "the member or the vote is not a name");
     if (vote.bytes > 0 &&
         (decimal_parse(vote_whole(cells[EXPORTED_ODDS]), 0, &odds) != STATUS_OK || odds < 1 || odds > UINT32_MAX))
         return blame_line(ret_blame, line, STATUS_BAD_VALUE, "a vote needs odds, a whole number from 1");
-    if (vote.bytes > 0) TRY(exported_place_class(predictions->hypotheses, vote, line, &answer, ret_blame));
-    TRY(predictions_place_case(predictions, cells[EXPORTED_SUBJECT], line, &at, ret_blame));
-    while (j < lineup->judges_count && !slice_equal(slice_of_text(json_string_value(predictions->names[j])), member))
-        j++;
-    if (j == lineup->judges_count) TRY(predictions_add_judge(predictions, member, line, ret_blame));
-    struct lineup_judge *judge = &lineup->judges[j];
-    if (judge->answers[at] != LINEUP_MISSING && (judge->answers[at] != answer || judge->odds[at] != odds))
-        return blame_line(ret_blame, line, STATUS_CONFLICT,
-                          "this member has a different ballot on the same case; give the ballots of one jury");
-    judge->answers[at] = answer;
-    judge->odds[at] = (uint32_t)odds;
-    return STATUS_OK;
+    if (vote.bytes > 0) TRY(minutes_place_class(minutes, vote, line, &answer, ret_blame));
+    if (has_verdict) TRY(exported_take_verdict(minutes, cells, line, &one, ret_blame));
+    TRY(minutes_add_case(minutes, cells[EXPORTED_SUBJECT], line, &one, ret_blame));
+    return minutes_add_ballot(minutes, &one, member, (struct conformal_ballot){answer, (uint32_t)odds}, line,
+                              ret_blame);
 }
 
 /* Only the header is found as in any table. Rows are exact: a subject may be "total", or begin with "#" or a blank. */
-enum status exported_read(char *text, size_t bytes, struct predictions *predictions, struct blame *ret_blame) {
+enum status exported_read(void *context, char *text, size_t bytes, struct minutes *minutes, struct blame *ret_blame) {
     struct sheet sheet;
     enum status status;
+    (void)context;
     if (!exported_open(text, bytes, &sheet))
         return blame_line(ret_blame, 1, STATUS_MISSING,
                           "exported ballots have the columns subject, member, vote and odds");
@@ -87,41 +114,8 @@ enum status exported_read(char *text, size_t bytes, struct predictions *predicti
             if (sheet.place[i] >= 0)
                 cells[(uint8_t)sheet.place[i]] = is_guarded ? slice_of(cell.data + 1, cell.bytes - 1) : cell;
         }
-        TRY(exported_take(predictions, cells, sheet.record.line, ret_blame));
+        TRY(exported_take(minutes, cells, sheet.has[EXPORTED_OUTCOME], sheet.record.line, ret_blame));
     }
     return status == STATUS_NOT_FOUND ? STATUS_OK
                                       : blame_line(ret_blame, sheet.csv.line, status, "this row is not valid CSV");
-}
-
-/* A class for which nobody voted is where a jury errs most. But answers that share no class with the votes are in other words,
- * and reading them says how to map those. */
-static void exported_add_classes(const struct guide *guide, struct slice answers, json_t *hypotheses) {
-    json_t *found = upload_find_classes(&answers, 1, guide), *further = json_array();
-    for (uint32_t h = 0; h < json_array_size(found); h++)
-        if (vote_find_name(hypotheses, vote_hypothesis(found, h)) == PLAIN_NO_VOTE)
-            MUST(json_array_append(further, json_array_get(found, h)));
-    if (json_array_size(further) < json_array_size(found)) MUST(json_array_extend(hypotheses, further));
-    json_decref(found);
-    json_decref(further);
-}
-
-enum status exported_load(struct importer *importer, const char *const *places, size_t count, struct input *first,
-                          const char *answers, struct predictions *predictions) {
-    struct input *input = first;
-    const bool has_classes = predictions->hypotheses != NULL;
-    if (answers == NULL)
-        return importer_fail(importer, STATUS_USAGE,
-                             "these are a jury's ballots; give the truth with --answers FILE");
-    if (!has_classes) predictions->hypotheses = json_array();
-    for (size_t i = 1; i <= count; i++) {
-        struct blame blame = {0};
-        enum status status = exported_read(input->text, input->bytes, predictions, &blame);
-        input_free(input);
-        if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
-        TRY(input_load(importer, i < count ? places[i] : answers, input));
-    }
-    if (!has_classes)
-        exported_add_classes(&importer->guide, slice_of(input->text, input->bytes), predictions->hypotheses);
-    TRY(predictions_read_answers(importer, input, predictions));
-    return predictions_check_known(importer, predictions, answers);
 }

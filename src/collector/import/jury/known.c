@@ -14,8 +14,7 @@
 #include "text/shown.h"
 
 /* A file's name may be any bytes. */
-static void known_warn(json_t *warnings, const char *format, ...) __attribute__((format(printf, 2, 3)));
-static void known_warn(json_t *warnings, const char *format, ...) {
+void known_warn(json_t *warnings, const char *format, ...) {
     char sentence[IMPORT_SENTENCE_BYTES];
     va_list arguments;
     va_start(arguments, format);

@@ -37,5 +37,7 @@ bool known_cast(struct known_terms *terms, const struct lineup *lineup, struct l
 /* Fails with the last of the warnings. */
 enum status known_refuse(struct importer *importer, const json_t *warnings);
 void known_print_warnings(const struct importer *importer, const json_t *warnings, size_t from);
+/* Appends a sentence. */
+void known_warn(json_t *warnings, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 #endif
