@@ -7,6 +7,7 @@ import { figure, timeOf } from './format.js';
 import { group } from './group.js';
 import { readQuestion } from './model.js';
 import { readJson } from './net.js';
+import './rows.js';
 import { termsFacts, topicLink } from './terms.js';
 
 /** @import { Question } from './model.js' */

@@ -5,6 +5,7 @@ import { folded, hint, html, table, theirs } from './dom.js';
 import { figure, plural, timeOf } from './format.js';
 import { readCases } from './model.js';
 import { readJson } from './net.js';
+import './rows.js';
 
 /** @import { Case } from './model.js' */
 

@@ -14,19 +14,19 @@ const LOOKUPS_MAX = 129;
 const MEMBERS_MIN = 4;
 const PLACES_MIN = 4;
 const RULES_SMALL_GROUPS = 6;
-const MEMBERS_MAX = 256;
+export const MEMBERS_MAX = 256;
 const HANDOVERS_MAX = 256;
 const PROOF_HASHES_MAX = 64;
 const FULL_WEIGHT = 65536n;
 const INT_MIN = -(2n ** 63n);
 const INT_MAX = 2n ** 63n - 1n;
-const UINT_MAX = 2n ** 64n - 1n;
+export const UINT_MAX = 2n ** 64n - 1n;
 const APART_FROM = 2n; // the level "major"
 const RULES_NEWEST = 10;
 const VALUE_MAX = 2n ** 53n - 1n;
 const TERM_MAX = 50000n * 10n ** 9n;
-const ONE_IN_MAX = 1000000n;
-const MILLION = 1000000n;
+export const ONE_IN_MAX = 1000000n;
+export const MILLION = 1000000n;
 const MODES = ['panel', 'pool', 'number', null, 'median', 'independent'];
 export const TOO_LARGE = 'a browser can check up to 256 MiB; use credimus verify';
 
@@ -36,13 +36,13 @@ export class Refusal extends Error {}
 /** It may well hold, but it takes a newer release or a later roster to tell. */
 class NotChecked extends Refusal {}
 
-function insist(condition, why) {
+export function insist(condition, why) {
   if (!condition) throw new Refusal(why);
 }
 
 // Bytes.
 
-const encoder = new TextEncoder();
+export const encoder = new TextEncoder();
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 function textOf(bytes, what) {
@@ -55,7 +55,7 @@ function textOf(bytes, what) {
 
 export const toHex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 
-const equal = (a, b) => a.length === b.length && a.every((byte, i) => byte === b[i]);
+export const equal = (a, b) => a.length === b.length && a.every((byte, i) => byte === b[i]);
 
 // Padded base64 whose unused bits are zero: one text for the same bytes.
 function fromBase64(text, what) {
@@ -65,7 +65,7 @@ function fromBase64(text, what) {
   return Uint8Array.from(binary, (char) => char.charCodeAt(0));
 }
 
-function decimalOf(text, what) {
+export function decimalOf(text, what) {
   insist(/^(0|[1-9][0-9]{0,19})$/.test(text), `${what} is not a plain decimal number`);
   const value = BigInt(text);
   insist(value <= UINT_MAX, `${what} is too large`);
@@ -143,24 +143,24 @@ export function cborEncode(value) {
 
 // Records: a table of fields each. A field is a name and a check, which returns what is kept.
 
-const number = (least, most) => (value, name) => {
+export const number = (least, most) => (value, name) => {
   insist(typeof value === 'bigint' && value >= least && value <= most, `${name} is not a number in its range`);
   return value;
 };
-const upTo = (most) => number(0n, most);
+export const upTo = (most) => number(0n, most);
 const only = (value) => number(value, value);
-const uint = upTo(UINT_MAX);
-const uint32 = upTo(2n ** 32n - 1n);
+export const uint = upTo(UINT_MAX);
+export const uint32 = upTo(2n ** 32n - 1n);
 const int = number(INT_MIN, INT_MAX);
 const share = upTo(FULL_WEIGHT);
 const bytesOf = (count) => (value, name) => {
   insist(value instanceof Uint8Array && value.length === count, `${name} is not ${count} bytes`);
   return value;
 };
-const hash = bytesOf(32);
-const isShown = (text, most) =>
+export const hash = bytesOf(32);
+export const isShown = (text, most) =>
   !/\p{Cc}/u.test(text) && text.length > 0 && encoder.encode(text).length <= most;
-const isName = (text) => isShown(text, 64) && !/[\p{White_Space}+]/u.test(text);
+export const isName = (text) => isShown(text, 64) && !/[\p{White_Space}+]/u.test(text);
 const shown = (most) => (value, name) => {
   insist(typeof value === 'string' && isShown(value, most), `${name} is not a text of 1 to ${most} bytes`);
   return value;
@@ -171,12 +171,12 @@ const properName = (value, name) => {
 };
 const blob = (value, name) => bytesOf(value?.length)(value, name);
 const orNull = (check) => (value, name) => (value === null ? null : check(value, name));
-const listOf = (check, least, most) => (value, name) => {
+export const listOf = (check, least, most) => (value, name) => {
   insist(Array.isArray(value) && value.length >= least && value.length <= most, `${name} has the wrong length`);
   return value.map((element) => check(element, name));
 };
 /** @type {(fields: object) => (value: any, name: string) => any} */
-const tuple = (fields) => (value, name) => {
+export const tuple = (fields) => (value, name) => {
   const names = Object.keys(fields);
   insist(Array.isArray(value) && value.length === names.length, `${name} has the wrong length`);
   return Object.fromEntries(names.map((field, i) => [field, fields[field](value[i], field)]));
@@ -230,11 +230,6 @@ const topicName = (value, name) => {
 };
 const BELIEF_WITH_TERMS = { ...BELIEF_PLAIN, about: ABOUT, terms: TERMS, support: upTo(256n), topic: orNull(topicName), disputed: upTo(1n) };
 const CASE = { ...BELIEF_WITH_TERMS, mode: zero, logOdds: listOf(zero, 2, 64), flipMargin: zero, support: zero, topic: topicName, odds: uint32, heads: upTo(256n) };
-const DOCKET = tuple({
-  number: number(1n, UINT_MAX), decided: uint, before: hash, previousLeaf: uint, skipLeaf: uint,
-  ballots: listOf(tuple({ member: upTo(255n), vote: number(-1n, 63n), odds: uint32 }), 0, MEMBERS_MAX) });
-const SEAL = tuple({ before: hash, jurors: hash, guilty: listOf(upTo(255n), 0, MEMBERS_MAX) });
-const ROW_NUMBERS = tuple({ odds: uint32, ballots: number(1n, 256n), heads: upTo(256n), oneIn: number(2n, ONE_IN_MAX), seconds: upTo(UINT_MAX / MILLION) });
 const BELIEF = (value, name) => value.length > 20 ? growing(hasOdds(value[20]) ? CASE : BELIEF_WITH_TERMS)(value, name)
   : tuple(value.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name); // what says nothing is not written
 const PROMISE = tuple({
@@ -257,7 +252,7 @@ const CASES_FIELD = tuple({ word: shown(5), timing: tuple({ deadlineUs: uint, ea
   sealed: upTo(INT_MAX), pending: upTo(INT_MAX), lapsed: upTo(INT_MAX) });
 
 /** From rules 6 on, a list's first later field says how many witnesses an entry takes, and whether entries cover. */
-function readTopic(bytes) {
+export function readTopic(bytes) {
   const value = cborDecode(bytes);
   const { shared, ...topic } = TOPIC(value, 'the topic');
   const list = Array.isArray(value[6]) && value[6].length === 3 && value[6][0] === 'list' ? LIST_FIELD(value[6], 'the terms of the list') : null;
@@ -712,7 +707,7 @@ function readVersion(bytes) {
   return version;
 }
 
-const readTopicLines = (lines) => ({ topic: lines.record('topic'), topicPath: lines.path('topic-branch') });
+export const readTopicLines = (lines) => ({ topic: lines.record('topic'), topicPath: lines.path('topic-branch') });
 
 /** That a subject has an entry, or none. @param {Lines} lines */
 const readLookup = (lines) => (lines.nextIs('found') ? { line: lines.value('found'), path: lines.path('found-branch') }
@@ -1013,7 +1008,7 @@ async function stepBelief(found) {
   return inLog ? `the verdict is leaf ${file.index} of the signed log` : `the belief is question ${file.index} of the signed state`;
 }
 
-async function insistInTrie(key, record, path, root, what) {
+export async function insistInTrie(key, record, path, root, what) {
   const reached = await trieClimb(key, await trieLeaf(key, await sha256(record)), path);
   insist(equal(reached, root), `${what} is not in the state the members signed`);
 }
@@ -1085,7 +1080,7 @@ async function provenEntry(subject, lookup, topic) {
 }
 
 /** The lines in the first `later`, if they begin with this word. */
-function laterLines({ later: [first] }, word) {
+export function laterLines({ later: [first] }, word) {
   return first && equal(first.subarray(0, word.length + 1), encoder.encode(`${word} `)) ? new Lines(textOf(first, word)) : null;
 }
 
@@ -1121,95 +1116,8 @@ function stepVersion({ file, belief }) {
   return null;
 }
 
-/** @type {(line: string, hypotheses: string[]) => {subject: string, outcome: string | null, odds: number, ballots: number, members: number, oneIn: number, ms: number}} */
-function readRow(line, hypotheses) {
-  const [subject, top, ...numbers] = line.split('\t');
-  const { odds, ballots, heads, oneIn, seconds } = ROW_NUMBERS(numbers.map((text) => decimalOf(text, 'a number in a row')), 'a row');
-  const outcome = top === '-' ? null : hypotheses[Number(decimalOf(top, 'the outcome of a row'))];
-  insist(isShown(subject, 400) && outcome !== undefined && ballots <= heads && (outcome !== null) === (odds >= oneIn), 'a row is malformed');
-  return { subject, outcome, odds: Number(odds), ballots: Number(ballots), members: Number(heads), oneIn: Number(oneIn), ms: 1000 * Number(seconds) };
-}
-
-/** The number of a logged case, and the running hash with its row. */
-async function docketEnd({ docket, hypotheses, subject, status, top, odds, items, heads, terms, standing }) {
-  const { number: count, decided, before, ballots } = DOCKET(docket, 'the docket');
-  insist(decided <= count && ballots.every(({ member, vote }, i) => vote < hypotheses.length && (i === 0 || member > ballots[i - 1].member)),
-    'the docket does not fit its case');
-  const row = [subject, status === 1n ? top : '-', odds, items, heads, terms.oneIn, standing.sinceUs / MILLION].join('\t');
-  return [count, await sha256(before, encoder.encode(row))];
-}
-
-const positionOf = (count, running) => (count > 0n ? `${count}-${toHex(running.subarray(0, 4))}` : '0');
-
-/** The odds and the members can change within a table, so it has the least of each. */
-async function stepTable(found) {
-  const { file, belief } = found;
-  const [count, signed] = await docketEnd(belief);
-  insist(file.after + BigInt(file.rows.length) === count, 'it does not have one row for each case of its range');
-  const rows = file.rows.map((line) => readRow(line, belief.hypotheses));
-  let running = file.afterHash;
-  for (const line of file.rows) running = await sha256(running, encoder.encode(line));
-  insist(equal(running, signed), 'its rows are not the cases the members signed');
-  const least = (field, last) => rows.reduce((so, row) => Math.min(so, row[field]), last);
-  found.table = { after: positionOf(file.after, file.afterHash), until: positionOf(count, signed), rows, caseload: null, called: 0,
-    oneIn: least('oneIn', belief.jury.one_in), members: least('members', belief.jury.members) };
-  return `the ${rows.length} rows are the jury’s sealed cases up to that one, with none added or left out`;
-}
-
-/** A later jury of the same name began to count after this one's last verdict. */
-async function stepCount({ file, state, belief, table }) {
-  const lines = laterLines(file, 'topic');
-  if (!lines) return null;
-  const { topic, topicPath } = readTopicLines(lines);
-  const [{ name, cases }, [end]] = [readTopic(topic), belief.docket];
-  insist(lines.rest === '' && name === belief.topic, 'its count of cases is not of its jury');
-  await insistInTrie(await sha256(encoder.encode(name)), topic, topicPath, state.topics, 'its count of cases');
-  if (!cases || cases.since > belief.standing.since || cases.sealed < end) return null;
-  table.caseload = { pending: Number(cases.pending), lapsed: Number(cases.lapsed), later: Number(cases.sealed - end) };
-  return 'its count of cases is in the signed state';
-}
-
-const ascend = (places) => places.every((place, i) => place < MEMBERS_MAX && (i === 0 || place > places[i - 1]));
-
-/** The bytes of a line of jurors or ballots. `fits` judges what follows each place. */
-function rollText(text, fits) {
-  const words = text.split(' ').map((word) => /^(\d*)(.?)(.*)$/s.exec(word));
-  insist(ascend(words.map((word) => decimalOf(word[1], 'a place'))) && words.every((word) => fits(word[2], word[3])), 'a roll call is malformed');
-  return encoder.encode(text);
-}
-
-const jurorsHash = (text) => sha256(rollText(text, (mark, name) => ':!'.includes(mark) && isName(name)));
-
-function sealOf(belief) {
-  const seal = SEAL(belief.seal, 'the seal');
-  insist(ascend(seal.guilty), 'a roll call is malformed');
-  return seal;
-}
-
-/** Only a hash of zeros shows that the first rows have no roll call. */
-async function stepBallots({ file, belief, table }) {
-  if (!file.calls) return null;
-  const isBallot = (mark, text, [vote, odds = '', ...more] = text.split(':')) => mark === ':' && more.length === 0
-    && (vote === '-' || decimalOf(vote, 'a vote') < belief.hypotheses.length) && decimalOf(odds, 'odds') < 2 ** 32;
-  let running = file.called;
-  for (const [names, lines] of file.calls) {
-    const jurors = await jurorsHash(names);
-    insist(lines.length > 0, 'a roll call is malformed');
-    for (const line of lines) running = await sha256(running, jurors, rollText(line, isBallot));
-    table.called += lines.length;
-  }
-  const [{ before, jurors }, uncalled] = [sealOf(belief), file.rows.length - table.called];
-  const last = belief.docket[5].map(([place, vote, odds]) => `${place}:${vote < 0n ? '-' : vote}:${odds}`).join(' ');
-  insist((uncalled === 0 || (uncalled > 0 && !file.called.some(Boolean))) && equal(running, await sha256(before, jurors, encoder.encode(last))),
-    'its ballots are not the ones the members signed');
-  return `the ballots on ${table.called} cases are signed, with the names of that time`;
-}
-
-async function stepJurors({ file, belief }) {
-  const lines = file.hasCases && laterLines(file, 'jurors');
-  if (lines) insist(equal(await jurorsHash(lines.value('jurors')), sealOf(belief).jurors) && lines.rest === '', 'its voters are not the ones the members signed');
-  return null;
-}
+/** Only the views of juries need these steps, and they have them already. @param {string} name */
+const ofCases = (name) => async (found) => (found.file.hasCases ? (await import('./rows.js'))[name](found) : null);
 
 /** A step that names claims is only for those, and one that says null had nothing to check.
  *  @type {[string, (found: any) => string | Promise<string | null>, string[]?][]} */
@@ -1219,8 +1127,8 @@ const STEPS = [
   ['partition', stepLevels], ['parameters', stepParameters], ['weight', stepWeight],
   ['belief', stepBelief, ['leaf', 'table']], ['belief', stepSubject, ['subject']], ['topic', stepTopic, ['subject', 'absence', 'list']],
   ['entry', stepEntry, ['subject']], ['absence', stepAbsence, ['absence']], ['list', stepList, ['list']],
-  ['version', stepVersion], ['table', stepTable, ['table']], ['count', stepCount, ['table']], ['ballots', stepBallots, ['table']],
-  ['jurors', stepJurors, ['leaf']],
+  ['version', stepVersion], ['table', ofCases('stepTable'), ['table']], ['count', ofCases('stepCount'), ['table']], ['ballots', ofCases('stepBallots'), ['table']],
+  ['jurors', ofCases('stepJurors'), ['leaf']],
 ];
 
 /** The time up to which the claim is known to hold. An ended subject can come back under the same id. */
