@@ -20,10 +20,13 @@ static int sealed_digit(const uint8_t *id, unsigned level) { return id[level / 2
 
 /* Nodes. One that was never written is empty, and has no children. */
 
-static bool sealed_read(struct index_store *store, int64_t key, struct sealed_node *ret_node) {
+static void sealed_read(struct index_store *store, int64_t key, struct sealed_node *ret_node) {
     sqlite3_stmt *result = STORE_BIND(store, STORE_SEALED_GET, key);
     ret_node->count = 0;
-    if (!store_step(store, result)) return false;
+    ret_node->has_children = ret_node->is_changed = false;
+    ret_node->loaded = store->renewals + 1;
+    if (!store_step(store, result)) return;
+    ret_node->has_children = sqlite3_column_int(result, 1) != 0;
     struct slice stored = store_column_bytes(result, 0);
     if (stored.bytes > sizeof ret_node->entries || stored.bytes % SEALED_ENTRY_BYTES != 0) {
         store_fail(store);
@@ -32,40 +35,43 @@ static bool sealed_read(struct index_store *store, int64_t key, struct sealed_no
         ret_node->count = stored.bytes / SEALED_ENTRY_BYTES;
     }
     (void)sqlite3_reset(result);
-    return true;
 }
 
-static void sealed_write(struct index_store *store, int64_t key, const struct sealed_node *node) {
-    sqlite3_stmt *put = STORE_BIND(store, STORE_SEALED_PUT, key);
-    store_bind_bytes(put, 2, slice_of(node->entries, node->count * SEALED_ENTRY_BYTES));
+static void sealed_write(struct index_store *store, int64_t key, struct sealed_node *node) {
+    if (!node->is_changed || node->loaded != store->renewals + 1) return;
+    node->is_changed = false;
+    sqlite3_stmt *put = STORE_BIND(store, STORE_SEALED_PUT, key, node->has_children);
+    store_bind_bytes(put, 3, slice_of(node->entries, node->count * SEALED_ENTRY_BYTES));
     (void)store_step(store, put);
 }
 
-static struct sealed_node *sealed_root(struct sealed *sealed) {
+/* One of the upper nodes, or else `spare`. */
+static struct sealed_node *sealed_node_at(struct sealed *sealed, int64_t key, struct sealed_node *spare) {
     struct index_store *store = sealed->catalog->store;
-    if (sealed->loaded == store->renewals + 1) return &sealed->root;
-    sealed->loaded = store->renewals + 1;
-    sealed->mark = (struct sealed_mark){0};
-    (void)sealed_read(store, SEALED_ROOT, &sealed->root);
-    return &sealed->root;
+    struct sealed_node *node = key < SEALED_UPPER_KEYS ? &sealed->upper[key] : spare;
+    if (node == spare || node->loaded != store->renewals + 1) sealed_read(store, key, node);
+    return node;
 }
 
 void sealed_settle(struct sealed *sealed) {
-    if (sealed->is_changed) sealed_write(sealed->catalog->store, SEALED_ROOT, sealed_root(sealed));
-    sealed->is_changed = false;
+    for (int64_t key = SEALED_ROOT; key < SEALED_UPPER_KEYS; key++)
+        sealed_write(sealed->catalog->store, key, &sealed->upper[key]);
 }
 
 /* Finding. */
 
 bool sealed_find(struct sealed *sealed, const struct question_id *id, struct sealed_case *ret_case) {
-    const struct sealed_node *node = sealed_root(sealed);
-    uint64_t start = sealed_field(id->bytes, SEALED_ID), *absent = &sealed->absent[start % SEALED_ABSENT_SLOTS];
-    struct sealed_node below;
+    uint64_t start = sealed_field(id->bytes, SEALED_ID);
+    uint32_t *absent = &sealed->absent[start % SEALED_ABSENT_SLOTS],
+             rest = (uint32_t)(start / SEALED_ABSENT_SLOTS) + 1;
+    struct sealed_node spare;
     struct catalog_row row;
     int64_t key = SEALED_ROOT;
-    if (node->count == 0 || *absent == start + 1) return false;
-    *absent = start + 1;
-    for (unsigned level = 0;; level++, node = &below) {
+    /* The root is empty only if the tree is. */
+    if (sealed_node_at(sealed, key, &spare)->count == 0 || *absent == rest) return false;
+    *absent = rest;
+    for (unsigned level = 0;; level++) {
+        const struct sealed_node *node = sealed_node_at(sealed, key, &spare);
         for (size_t i = 0; i < node->count; i++) {
             if (memcmp(node->entries[i], id->bytes, SEALED_FIELD_BYTES) != 0) continue;
             int64_t number = (int64_t)sealed_field(node->entries[i], SEALED_NUMBER) - SEALED_NUMBER_ZERO;
@@ -75,7 +81,7 @@ bool sealed_find(struct sealed *sealed, const struct question_id *id, struct sea
             return true;
         }
         key = key * SEALED_CHILDREN + sealed_digit(id->bytes, level);
-        if (level == SEALED_LEVELS || !sealed_read(sealed->catalog->store, key, &below)) return false;
+        if (level == SEALED_LEVELS || !node->has_children) return false;
     }
 }
 
@@ -99,25 +105,27 @@ static void sealed_sift(struct index_store *store, struct sealed_node *node) {
             memmove(node->entries[i], node->entries[--node->count], SEALED_ENTRY_BYTES);
 }
 
-/* The caller writes the node. It recurses at most SEALED_LEVELS deep. */
+/* It recurses at most SEALED_LEVELS deep. */
 // NOLINTNEXTLINE(misc-no-recursion)
-static void sealed_add(struct index_store *store, int64_t key, unsigned level, struct sealed_node *node,
+static void sealed_add(struct sealed *sealed, int64_t key, unsigned level, struct sealed_node *node,
                        const uint8_t *entry) {
+    struct index_store *store = sealed->catalog->store;
     if (node->count == SEALED_NODE_ENTRIES) sealed_sift(store, node);
     if (node->count == SEALED_NODE_ENTRIES) {
         if (level == SEALED_LEVELS) store_fail(store);
         for (int digit = 0; digit < SEALED_CHILDREN && level < SEALED_LEVELS; digit++) {
             int64_t child_key = key * SEALED_CHILDREN + digit;
-            struct sealed_node child;
-            (void)sealed_read(store, child_key, &child);
+            struct sealed_node spare, *child = sealed_node_at(sealed, child_key, &spare);
             for (size_t i = 0; i < node->count; i++)
                 if (sealed_digit(node->entries[i], level) == digit)
-                    sealed_add(store, child_key, level + 1, &child, node->entries[i]);
-            sealed_write(store, child_key, &child);
+                    sealed_add(sealed, child_key, level + 1, child, node->entries[i]);
+            if (child == &spare) sealed_write(store, child_key, child);
         }
         node->count = 0;
+        node->has_children = true;
     }
     memcpy(node->entries[node->count++], entry, SEALED_ENTRY_BYTES);
+    node->is_changed = true;
 }
 
 void sealed_put(struct sealed *sealed, const struct catalog_row *row, uint64_t leaf) {
@@ -126,16 +134,17 @@ void sealed_put(struct sealed *sealed, const struct catalog_row *row, uint64_t l
     uint8_t entry[SEALED_ENTRY_BYTES];
     struct sealed_case kept;
     bool is_kept = sealed_find(sealed, &row->id, &kept);
-    if (mark.height != sealed->mark.height || mark.shelf != sealed->mark.shelf || mark.leaf < sealed->mark.leaf)
+    struct sealed_node *root = &sealed->upper[SEALED_ROOT]; /* which that has read */
+    if (root->count == 0 || mark.height != sealed->mark.height || mark.shelf != sealed->mark.shelf ||
+        mark.leaf < sealed->mark.leaf)
         (void)store_step(store, STORE_BIND(store, STORE_MARK_PUT, mark.leaf, mark.height, mark.shelf));
     sealed->mark = mark;
     if (is_kept) return;
     memcpy(entry, row->id.bytes, SEALED_FIELD_BYTES);
     sealed_set_field(entry, SEALED_NUMBER, (uint64_t)(row->number + SEALED_NUMBER_ZERO));
     sealed_set_field(entry, SEALED_LEAF, leaf);
-    sealed_add(store, SEALED_ROOT, 0, &sealed->root, entry);
+    sealed_add(sealed, SEALED_ROOT, 0, root, entry);
     sealed->absent[sealed_field(entry, SEALED_ID) % SEALED_ABSENT_SLOTS] = 0;
-    sealed->is_changed = true;
 }
 
 /* Dropping. */

@@ -11,7 +11,8 @@
 
 /* An entry has three fields: the start of the id, the number and the leaf. */
 enum { SEALED_FIELD_BYTES = 6, SEALED_ENTRY_BYTES = 3 * SEALED_FIELD_BYTES, SEALED_NODE_ENTRIES = 220 };
-enum { SEALED_ABSENT_SLOTS = 1 << 16 };
+/* A megabyte each. The upper nodes are those of the first three levels. */
+enum { SEALED_UPPER_KEYS = 0x200, SEALED_ABSENT_SLOTS = 1 << 18 };
 
 struct sealed_case {
     int64_t number; /* as in struct catalog_row */
@@ -20,21 +21,22 @@ struct sealed_case {
 
 struct sealed_node {
     size_t count;
+    bool has_children;
+    bool is_changed;
+    uint64_t loaded; /* one more than the store's renewals when it was read */
     uint8_t entries[SEALED_NODE_ENTRIES][SEALED_ENTRY_BYTES];
 };
 
 /* All zeros but the catalog to begin with. */
 struct sealed {
     struct catalog *catalog;
-    uint64_t loaded; /* one more than the store's renewals when the root was read */
-    bool is_changed;
-    struct sealed_node root; /* empty only if the tree is */
+    struct sealed_node upper[SEALED_UPPER_KEYS]; /* by key; they stay in memory */
     /* For retention: from this leaf on, the block has sealed cases on this shelf. This is the last such mark. */
     struct sealed_mark {
         int64_t leaf, height, shelf;
     } mark;
-    /* A new case is looked for when it is voted on, opened and sealed. These starts of ids, plus one, have no entry. */
-    uint64_t absent[SEALED_ABSENT_SLOTS];
+    /* A new case is looked for when it is voted on, opened and sealed. Each slot has the rest of an id's start that has no entry. */
+    uint32_t absent[SEALED_ABSENT_SLOTS];
 };
 
 /* Leaves the ledger alone, so what is borrowed from that stays valid. */
@@ -45,7 +47,7 @@ void sealed_put(struct sealed *sealed, const struct catalog_row *row, uint64_t l
 void sealed_forget(struct sealed *sealed, const struct question_id *id, int64_t below);
 /* Drops up to a shelf of the cases that were sealed below this height. False if there are none. */
 bool sealed_forget_below(struct sealed *sealed, uint64_t height);
-/* Writes the root; call it before a commit. */
+/* Writes the upper nodes; call it before a commit. */
 void sealed_settle(struct sealed *sealed);
 
 #endif

@@ -38,7 +38,7 @@ static const struct sidecar_layout store_layout = {
              "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
              "CREATE TABLE IF NOT EXISTS ended (number INTEGER PRIMARY KEY, leaf, is_own, ended_us, height,"
              " id UNIQUE, record, series, round_us);"
-             "CREATE TABLE IF NOT EXISTS sealed (node INTEGER PRIMARY KEY, entries);"
+             "CREATE TABLE IF NOT EXISTS sealed (node INTEGER PRIMARY KEY, has_children, entries);"
              "CREATE TABLE IF NOT EXISTS mark (leaf INTEGER PRIMARY KEY, height, shelf);"
              "CREATE TABLE IF NOT EXISTS move (topic, kind, time_us, height, earlier, count, names,"
              " UNIQUE (topic, kind, time_us, height));"
@@ -67,8 +67,8 @@ static const struct sidecar_layout store_layout = {
             [STORE_ENDED_PUT] = "REPLACE INTO ended VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
             [STORE_ENDED_DELETE] = "DELETE FROM ended WHERE number = ?",
             [STORE_ENDED_OLDEST] = "SELECT number FROM ended WHERE height < ? LIMIT 1",
-            [STORE_SEALED_GET] = "SELECT entries FROM sealed WHERE node = ?",
-            [STORE_SEALED_PUT] = "REPLACE INTO sealed VALUES (?, ?)",
+            [STORE_SEALED_GET] = "SELECT entries, has_children FROM sealed WHERE node = ?",
+            [STORE_SEALED_PUT] = "REPLACE INTO sealed VALUES (?, ?, ?)",
             [STORE_MARK_PUT] = "REPLACE INTO mark VALUES (?, ?, ?)",
             [STORE_MARK_OLDEST] = "SELECT leaf, height, shelf FROM mark ORDER BY leaf LIMIT 1",
             [STORE_MARK_DELETE] = "DELETE FROM mark WHERE leaf = ?",

@@ -65,8 +65,7 @@ static bool sealed_test_has(int64_t i) {
 static int64_t sealed_test_count_stored(void) {
     sqlite3_stmt *sum;
     sealed_settle(&tree);
-    memset(&tree.root, 0, sizeof tree.root);
-    tree.loaded = 0;
+    memset(tree.upper, 0, sizeof tree.upper);
     assert_int_equal(
         sqlite3_prepare_v2(sealed_test_store.file.db, "SELECT sum(length(entries)) FROM sealed", -1, &sum, NULL),
         SQLITE_OK);
