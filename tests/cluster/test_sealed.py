@@ -68,6 +68,7 @@ def read_all(cluster: Cluster, member: Member) -> dict[str, Any]:
     assert all("questions" in page for page in seen.values())
     seen["subjects"] = member.get("/v1/topics/t")["subjects"]
     seen["verdicts"] = ask(member, "/v1/verdicts?after=start")
+    seen["export"] = plain(json.loads(cluster.run("export", member.directory))["questions"])
     seen["again"], seen["corrected"] = plain(cast(member, CASES)), plain(cast(member, CASES, "fail"))
     for subject in SOME:
         seen |= read_case(cluster, member, subject)
@@ -95,6 +96,21 @@ def check_no_record_is_copied(member: Member) -> None:
     index.close()
 
 
+def check_early_case(cluster: Cluster, member: Member) -> None:
+    """It stays in the state until the last ballot, which changes nothing but its evidence."""
+    adopt(cluster, early=True)
+    for voter in cluster.members[:3]:
+        cast(voter, ["early"])
+    cluster.settle()
+    case = member.get("/v1/topics/t/question?subject=early")
+    restart(cluster, member, "index.db")
+    cast(cluster.members[3], ["early"])
+    cluster.settle()
+    assert case["outcome"] == "pass" and member.show(case["question"]) == case
+    assert member.get("/v1/questions?text=early")["matched"] == 1
+    assert len(member.get(f"/v1/questions/{case['question']}/evidence")["evidence"]) == 4
+
+
 with Cluster(4, rules=9) as group:
     adopt(group)
     seal(group, CASES)
@@ -115,3 +131,4 @@ with Cluster(4) as group:
         check_no_record_is_copied(reader)
         restart(group, reader, *lost_files)
         check_reads(group, reader, before)
+    check_early_case(group, reader)
