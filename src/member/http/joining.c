@@ -35,6 +35,14 @@ bool joining_is_executed(struct request *request) {
     return true;
 }
 
+bool joining_find_case(const struct request *request, const struct question_id *id,
+                       struct record_belief *ret_belief) {
+    struct index_question question;
+    if (!index_look(request->http->index, id, &question) || !record_belief_is_case(&question.belief)) return false;
+    *ret_belief = question.belief;
+    return true;
+}
+
 bool joining_has_ended(const struct request *request, const struct question_id *id) {
     struct index_question known;
     return index_look(request->http->index, id, &known) && ended_is_final(&known.belief);

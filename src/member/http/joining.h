@@ -18,6 +18,8 @@ void joining_put_verdict(struct text *text, const struct request *request);
 
 /* Whether this member knows that the question has ended, even if the state has forgotten that. */
 bool joining_has_ended(const struct request *request, const struct question_id *id);
+/* A calibrated jury's case, even if it is sealed and has left the state. */
+bool joining_find_case(const struct request *request, const struct question_id *id, struct record_belief *ret_belief);
 /* Whether a question without an owner has outlived its tombstone, and was asked again. Reports must not go there. */
 bool joining_is_reopened(struct request *request, const struct question_id *id);
 /* A case's id has only its jury's name. Counts a ballot, and warns, if an ended jury of that name has sealed its case. */

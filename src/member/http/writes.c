@@ -187,15 +187,6 @@ static void note_void(struct request *request, const struct draft *draft, enum s
                       "it did not count: too few members had reported on the observation in time");
 }
 
-/* Also finds one that was sealed, and so has left the state. */
-static bool writes_find_case(const struct request *request, const struct question_id *id,
-                             struct record_belief *ret_belief) {
-    struct index_question question;
-    if (!index_look(request->http->index, id, &question) || !record_belief_is_case(&question.belief)) return false;
-    *ret_belief = question.belief;
-    return true;
-}
-
 /* Also finds a question that this member has only just asked. */
 static bool find_belief(const struct request *request, const struct question_id *id,
                         struct record_belief *ret_belief) {
@@ -204,7 +195,7 @@ static bool find_belief(const struct request *request, const struct question_id 
     uint64_t index;
     if (machine_find_question(machine, id, &index) == STATUS_OK)
         return machine_belief_at(machine, index, ret_belief) == STATUS_OK;
-    return writes_find_case(request, id, ret_belief) || replica_local_belief(replica, id, ret_belief) == STATUS_OK;
+    return joining_find_case(request, id, ret_belief) || replica_local_belief(replica, id, ret_belief) == STATUS_OK;
 }
 
 /* In a standing pool, a member's latest report on an observation counts. */
@@ -431,7 +422,7 @@ static enum status submit_report(struct request *request, struct replica_time no
     if (joining_is_reopened(request, id)) return STATUS_QUESTION_CLOSED;
     enum status status = submit_item(request, now, draft);
     struct record_belief sealed;
-    if (status == STATUS_UNKNOWN_QUESTION && writes_find_case(request, id, &sealed)) return STATUS_WANTS_VOTE;
+    if (status == STATUS_UNKNOWN_QUESTION && joining_find_case(request, id, &sealed)) return STATUS_WANTS_VOTE;
     bool is_late = status == STATUS_UNKNOWN_QUESTION && request->may_be_partial && joining_has_ended(request, id);
     return is_late ? STATUS_QUESTION_CLOSED : status;
 }
