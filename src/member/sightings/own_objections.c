@@ -340,20 +340,6 @@ void own_objection_spell(const struct own_objection *objection, struct override_
     override_set_add_subject(set, &other, ALLOW_MATCHING, terms->until_s);
 }
 
-const struct own_objection *own_objections_covering(struct fleet *fleet, struct slice topic,
-                                                    const struct subject *subject) {
-    const struct own_objections *all = own_objections_all(fleet);
-    const struct own_objection *found = NULL;
-    for (size_t i = 0; i < all->count && found == NULL; i++) {
-        struct override_set set = {0};
-        if (!slice_equal(slice_of_text(all->at[i]->topic), topic)) continue;
-        own_objection_spell(all->at[i], &set);
-        if (override_set_find(&set, subject) != NULL) found = all->at[i];
-        override_set_free(&set);
-    }
-    return found;
-}
-
 void own_objections_spell_all(struct fleet *fleet, struct slice topic, struct allowlist *list) {
     const struct own_objections *all = own_objections_all(fleet);
     struct override_set set = {0};
@@ -414,9 +400,17 @@ void own_objections_widen(struct fleet *fleet, struct slice topic, bool undoes, 
 
 /* The owner's word. */
 
+/* A member that has lost track of its lane has yet to see some of its own earlier reports, and no clock tells them from a new one. */
+static void own_objections_mind_lane(struct fleet *fleet, struct replica_status *ret_status) {
+    replica_status(fleet_replica(fleet), ret_status);
+    fleet->objections.lacks_past |= ret_status->is_asking || ret_status->lane_closed;
+}
+
 enum status own_objections_say(struct fleet *fleet, const struct item_subject *subject,
                                const struct objection_terms *terms, struct refusal *ret_refusal) {
+    struct replica_status replica;
     own_objections_follow(fleet);
+    own_objections_mind_lane(fleet, &replica);
     struct own_objection *objection = own_objections_place(&fleet->objections, subject);
     const struct objection_terms was = objection->wanted;
     bool was_pending = objection->is_pending;
@@ -524,8 +518,11 @@ void own_objections_work(struct fleet *fleet) {
     own_objections_load(fleet);
     if (all->count == 0) return;
     (void)own_objections_all(fleet);
-    replica_status(fleet_replica(fleet), &status);
+    own_objections_mind_lane(fleet, &status);
     if (!own_objections_state_is_current(fleet, &status)) return;
+    for (size_t i = 0; all->lacks_past && i < all->count; i++)
+        own_objection_await_report(all->at[i], all->at[i]->earliest_us);
+    all->lacks_past = false;
     /* The state then shows all that this member has said. */
     bool is_idle = status.outstanding + status.waiting + status.abandoned == 0;
     for (size_t i = 0; i < all->count; i++) {

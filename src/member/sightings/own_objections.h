@@ -31,7 +31,7 @@ struct own_objection {
     struct objection_terms wanted; /* while it is pending */
     bool is_pending;
     bool awaits_lane;     /* an earlier word on it may still be on its way to the state */
-    uint64_t told_us;     /* the block time of `stated` */
+    uint64_t told_us;     /* the block time of `stated`; it may outlast that, since a new report is later anyway */
     uint64_t earliest_us; /* a report with an earlier block time is not `wanted` */
     uint64_t submit_ms;   /* monotonic; when the member submits it itself */
     char topic[TOPIC_NAME_BYTES_MAX + 1];
@@ -44,6 +44,7 @@ struct own_objections {
     size_t count;
     bool is_loaded;     /* the file */
     bool follows_state; /* from the first question on */
+    bool lacks_past;    /* the state may lack reports that came before the pending words */
     uint64_t height;    /* up to which every change of the state was heard of */
     uint64_t changes;   /* grows whenever the standing objections may have changed */
     struct hash tag;    /* of the observation */
@@ -56,13 +57,10 @@ static inline const struct objection_terms *own_objection_terms(const struct own
 }
 
 /* Those of all topics, among them withdrawn ones that are still pending. The first call goes through the whole state. All that these
- * three return is valid until the next call into the fleet. */
+ * two return is valid until the next call into the fleet. */
 const struct own_objections *own_objections_all(struct fleet *fleet);
 /* On that very subject, standing or not. NULL: there is none. */
 const struct own_objection *own_objections_find(const struct own_objections *all, const struct item_subject *subject);
-/* A standing one that frees the subject on the owner's hosts, or NULL. */
-const struct own_objection *own_objections_covering(struct fleet *fleet, struct slice topic,
-                                                    const struct subject *subject);
 /* Adds what it frees on the hosts, if it stands. */
 void own_objection_spell(const struct own_objection *objection, struct override_set *set);
 

@@ -193,6 +193,30 @@ static void it_is_repeated_before_a_restart_then_it_waits_for_its_own_report(voi
     expect_a_repeat_to_wait_for_its_own_report(RESTART);
 }
 
+static void it_is_repeated_with_a_lost_ledger_and_a_slow_clock_then_it_waits_for_its_own_report(void **state) {
+    (void)state;
+    static struct fleet fleet;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&fleet);
+    (void)object(&fleet, &name);
+    work(cluster, &fleet, 12, SECOND_US);
+    const uint64_t first_us = find(&fleet, &name)->told_us;
+    assert_true(first_us > 0);
+
+    cluster_crash(cluster, 0);
+    cluster_forget(cluster, 0);
+    own_objections_free(&fleet.objections);
+    fleet.objections = (struct own_objections){0};
+    cluster->nodes[0].clock_us = INT64_C(-4) * SECOND_US;
+    cluster_start(cluster, 0, MEMORY_LOST);
+    (void)object(&fleet, &name);
+    work(cluster, &fleet, 60, SECOND_US);
+    assert_false(find(&fleet, &name)->is_pending);
+    assert_true(find(&fleet, &name)->told_us > first_us);
+    own_objections_free(&fleet.objections);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again),
@@ -202,6 +226,7 @@ int main(void) {
         cmocka_unit_test(it_is_repeated_in_the_same_second_then_it_waits_for_its_own_report),
         cmocka_unit_test(it_is_repeated_with_a_wrong_clock_then_it_waits_for_its_own_report),
         cmocka_unit_test(it_is_repeated_before_a_restart_then_it_waits_for_its_own_report),
+        cmocka_unit_test(it_is_repeated_with_a_lost_ledger_and_a_slow_clock_then_it_waits_for_its_own_report),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
