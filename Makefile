@@ -7,7 +7,7 @@ QUICK  ?= $(BUILD)-quick
 PREFIX ?= /usr/local
 # Where `make install` puts libraries, below PREFIX; empty: where the distribution looks for them.
 LIBDIR ?=
-# Compile jobs and tests at a time; empty means one job and two tests (sanitized cluster tests: one) for each processor.
+# Compile jobs and tests at a time; empty means one job and up to four tests (sanitized cluster tests: one) for each processor.
 JOBS   ?=
 # Seeds of each configuration that the simulator runs.
 SEEDS  ?= 100
@@ -294,7 +294,7 @@ planted-bugs: ## plant known bugs, one at a time; the simulator has to find each
 	@$(NINJA) $(BUILD)-planted-bugs tests/scenario/simulate
 	@scripts/planted-bugs $(BUILD)-planted-bugs/tests/scenario/simulate $(PLANTED) $(if $(JOBS),--jobs $(JOBS))
 
-lab: all ## run every attack on the belief and check its bounds (most of an hour; LABELS=FOLDER adds crowd labels)
+lab: all ## run every attack on the belief and check its bounds (two hours of one core; LABELS=FOLDER adds crowd labels)
 	@test -n "$(LABELS)" || echo "skipped: real answers: LABELS is not set"
 	@scripts/lab $(BUILD)/credimus $(BUILD) $(LABELS)
 

@@ -29,7 +29,8 @@ def post_change(member, change):
         except Refused as refused:
             if "WRONG_EPOCH" in refused.body and member.status()["epoch"] > change["epoch"]:
                 return None
-            if "HANDING_OVER" not in refused.body or time.monotonic() > end:
+            # A member whose clock was ahead renews its lane, and takes no proposal along.
+            if not any(why in refused.body for why in ("HANDING_OVER", "STALE")) or time.monotonic() > end:
                 raise
         time.sleep(0.05)
 

@@ -222,13 +222,7 @@ class Soak:
         fresh, epoch = next_key(self.cluster, one), one.status()["epoch"]
         change = {"change": "key", "member": f"m{one.number}", "key": fresh, "epoch": epoch}
         for member in (m for m in self.members if not m.status()["lane_closed"]):
-            try:
-                post_change(member, change)
-            except Refused as refused:
-                # A member whose clock was ahead renews its lane, and takes no proposal along.
-                if "STALE" not in refused.body:
-                    raise
-                post_change(member, change)
+            post_change(member, change)
 
         def end():
             self.all_answer("another key")

@@ -21,11 +21,12 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from cluster import Cluster, dice
+from cluster import SEED, Cluster, dice
 from test_restore import back_up, join, listed, lose, report
 from test_setup import BINARY, PORTS, RUNNING, Machine, run
 from victims import VICTIM
 
+ADDRESSES = random.Random(SEED)
 NAMES = ("alpha", "beta", "gamma", "delta", "echo", "foxtrot", "golf")
 FRESH = (f"198.51.100.{n}" for n in itertools.count(1))
 
@@ -98,7 +99,7 @@ def stop(machine: Machine, how: int = signal.SIGKILL) -> None:
 def bans_arrive(*machines: Machine) -> Iterator[None]:
     def ban(machine: Machine, network: int) -> None:
         while not done.wait(0.2):
-            address = f"45.{network}.{random.randrange(256)}.{random.randrange(1, 255)}"
+            address = f"45.{network}.{ADDRESSES.randrange(256)}.{ADDRESSES.randrange(1, 255)}"
             words = [BINARY, "report", machine.directory, "--spool", machine.root / "spool", address]
             with contextlib.suppress(subprocess.TimeoutExpired):
                 subprocess.run(words, capture_output=True, check=False, timeout=2, env=VICTIM)

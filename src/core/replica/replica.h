@@ -178,6 +178,9 @@ void replica_each_waiting(const struct replica *replica, replica_visit_waiting *
 /* --- Queries --- */
 struct machine *replica_machine(struct replica *replica);
 
+/* While so many final blocks wait to be executed, a member reads no votes. */
+enum { EXECUTION_BACKLOG_MAX = 128 };
+
 struct replica_lane {
     struct tip tip;         /* newest held */
     uint64_t committed_seq; /* executed */

@@ -71,7 +71,7 @@ static uint64_t resubmit_told_us(const struct replica *r, const struct hashed_it
 }
 
 /* An objection that is withdrawn by mistake can lock its owner out, so in doubt it stays. A withdrawal that was the last word after all
- * is still pending, and is submitted again (sightings/own_objections.h). */
+ * is submitted again only if the file of pending words has survived (sightings/own_objections.h). */
 static uint64_t resubmit_margin_us(const struct item *item) {
     bool withdraws_objection =
         item->kind == ITEM_RETRACT && slice_equal(item->retract.observation, slice_of_text(OBSERVATION_UNBLOCK));

@@ -13,12 +13,9 @@
 #include "wire/handover.h"
 #include "wire/snapshot.h"
 
-/* Final blocks waiting for their batches. Once the backlog is full, agreement messages are refused until execution
- * catches up. The last accepted message can still finalize a range plus every unfinalized view. */
-enum {
-    EXECUTION_BACKLOG_MAX = 2 * RANGE_BLOCKS_MAX,
-    EXECUTION_QUEUE_MAX = EXECUTION_BACKLOG_MAX + RANGE_BLOCKS_MAX + VIEWS_UNFINALIZED_MAX,
-};
+/* The last message before the backlog is full can still finalize a range plus every unfinalized view. */
+enum { EXECUTION_QUEUE_MAX = EXECUTION_BACKLOG_MAX + RANGE_BLOCKS_MAX + VIEWS_UNFINALIZED_MAX };
+_Static_assert(EXECUTION_BACKLOG_MAX == 2 * RANGE_BLOCKS_MAX, "one range is fetched while another is executed");
 /* Per-lane limit on valid batches waiting for ancestors or deps. */
 enum { HELD_LANE_MAX = 64 };
 #define HELD_LANE_BYTES_MAX ((size_t)16 * 1024 * 1024)

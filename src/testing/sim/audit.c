@@ -11,8 +11,6 @@
 
 /* No run gets this far; liars' positions beyond are ignored. */
 enum { NUMBERS_MAX = 1 << 20, EPOCHS_MAX = 1 << 10 };
-/* A member reads no votes while so many final blocks wait to be executed (replica/on_frame.c). */
-enum { AUDIT_BACKLOG_FULL = 2 * RANGE_BLOCKS_MAX };
 
 static bool is_followed(uint64_t place) { return (uint32_t)place < NUMBERS_MAX && place >> 32 < EPOCHS_MAX; }
 
@@ -215,7 +213,7 @@ static void heard_vote(struct sim_member *body, const struct vote *vote) {
     if (vote->epoch != status.epoch || vote->view < status.view || vote->view >= status.view + VIEWS_AHEAD_MAX)
         return;
     if (roster_is_small(replica_roster(body->replica))) return;
-    if (status.finalized_height >= status.checkpoint.height + AUDIT_BACKLOG_FULL) return;
+    if (status.finalized_height >= status.checkpoint.height + EXECUTION_BACKLOG_MAX) return;
     const struct keyring keyring = roster_keyring(replica_roster(body->replica));
     if (vote_verify(vote, &sim->chain, &keyring) != STATUS_OK) return;
     struct said *heard = &body->heard_since[vote->member];
