@@ -19,13 +19,16 @@ export function boundSentence(what, oneIn, members) {
     liars > 0 ? `even if ${liars} of ${members} members ${liars === 1 ? 'lies' : 'lie'}` : 'if no member lies'}.`;
 }
 
+/** @type {(terms: Terms, hypotheses: string[], lifetime: number, early: boolean) => HTMLElement} */
+function juryFacts(terms, hypotheses, lifetime, early) {
+  return facts({ Classes: theirList(hypotheses), 'Odds that decide': `1 in ${figure(terms.one_in)}${terms.by_class ? ', by class' : ''}`,
+    Window: `${durationOf(terms.window)}${early ? ', unless the outcome is settled' : ''}`,
+    Deadline: terms.deadline > 0 && durationOf(terms.deadline), Lifetime: lifetime > 0 && durationOf(lifetime) });
+}
+
 /** @type {(terms: Terms, about: {hypotheses: string[], mode: string, lifetime?: number, early?: boolean, number?: {unit: string}}) => HTMLElement} */
 export function termsFacts(terms, { hypotheses, mode, lifetime, early, number }) {
-  if (terms.one_in) {
-    return facts({ Classes: theirList(hypotheses), 'Odds that decide': `1 in ${figure(terms.one_in)}${terms.by_class ? ', by class' : ''}`,
-      Window: `${durationOf(terms.window)}${early ? ', unless the outcome is settled' : ''}`,
-      Deadline: terms.deadline > 0 && durationOf(terms.deadline), Lifetime: lifetime > 0 && durationOf(lifetime) });
-  }
+  if (terms.one_in) return juryFacts(terms, hypotheses, lifetime, early);
   const size = (value) => (number ? theirs(`${value} ${number.unit ?? ''}`.trim()) : odds(value));
   return facts({
     'Before any evidence': !number && hypotheses.map((name, i) => [i > 0 && ', ', theirs(name), ` ${probability(terms.prior[i] ?? 0)}`]),

@@ -20,7 +20,7 @@ http_lib = static_library('http', page_files,
   'allowed.c', 'api_tls.c', 'applied.c',
   'audit.c', 'caller.c', 'enrolment.c', 'invitation.c', 'hosts.c', 'host_records.c', 'own_lists.c', 'sources.c', 'entries.c',
   'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
-  'bans.c', 'portions.c', 'shares.c', 'read_ahead.c', 'waiting.c', 'writes.c', 'write_admission.c',
+  'bans.c', 'portions.c', 'shares.c', 'read_ahead.c', 'waiting.c', 'write_answers.c', 'writes.c', 'write_admission.c',
   'deltas.c', 'followers.c', 'list_file.c', 'rounds.c', 'stances.c', 'objections.c', 'unblocks.c', 'witnesses.c',
   include_directories: wing_includes, dependencies: http_needs, c_args: version_argument, override_options: seldom_run)
 http_dep = declare_dependency(link_with: http_lib, include_directories: wing_includes, dependencies: http_needs)

@@ -1,0 +1,14 @@
+/* The ends of a write whose items have gone into the lane. */
+#ifndef HTTP_WRITE_ANSWERS_H
+#define HTTP_WRITE_ANSWERS_H
+
+struct request;
+
+extern const char writes_not_durable[];
+
+/* Answers now, or once the acknowledgement is reached. */
+void writes_await(struct request *request);
+/* For a list that one of its items has ended. */
+void writes_answer_cut_short(struct request *request);
+
+#endif
