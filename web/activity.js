@@ -3,10 +3,23 @@ import { causalCard } from './causal.js';
 import { card, hint, html, render, svg, theirs } from './dom.js';
 import { durationOf, figure, plural, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
-import { readBatches } from './model.js';
+import * as is from './model.js';
 import { readAll } from './net.js';
 
-/** @import { Batch } from './model.js' */
+
+const BATCHES_MAX = 640;
+const batch = is.object({
+  member: is.count, seq: is.count, wall_us: is.number, items: is.count,
+  deps: is.listOf(is.object({ member: is.count, seq: is.count }), is.MEMBERS_MAX),
+});
+/** @typedef {ReturnType<typeof batch>} Batch */
+
+/** The newest batches, the same number from each lane. @param {unknown} value */
+function readBatches(value) {
+  const { lanes } = is.object({ lanes: is.listOf(is.object({ batches: is.listOf(batch) }), is.MEMBERS_MAX) })(value);
+  const most = Math.max(2, Math.floor(BATCHES_MAX / lanes.length));
+  return lanes.flatMap(({ batches }) => batches.sort((a, b) => b.seq - a.seq).slice(0, most));
+}
 
 const BINS = 90;
 const DAY_S = 86400;

@@ -4,11 +4,13 @@ import { choice, choices, field, form, input, onlyIf, select } from './form.js';
 import { durationOf } from './format.js';
 import { group, nameOf } from './group.js';
 import { backToList } from './belief.js';
-import { readAsked } from './model.js';
+import * as is from './model.js';
 import { post } from './net.js';
 import { mayWrite, signInPrompt } from './session.js';
 
 /** @import { Values } from './form.js' */
+
+const readAsked = is.object({ question: is.questionId, ack: is.text, exists: is.isTrue });
 
 const RULES_TRIMMED = 8;
 const DAY_S = 86400;

@@ -2,8 +2,7 @@
 import { hint, html, render } from './dom.js';
 import { plural } from './format.js';
 import { want } from './group.js';
-import { Lifter, reasonsOf } from './hosts.js';
-import { readBans } from './model.js';
+import { Lifter, reasonsOf, readBans } from './hosts.js';
 import { readJson } from './net.js';
 import { PAGE_ROWS, pager, queryOf, searchField } from './pager.js';
 

@@ -3,7 +3,7 @@ import { card, hint, html, render, svg, theirList, theirs } from './dom.js';
 import { batchNumber, plural, timeOf } from './format.js';
 import { group, nameOf, want } from './group.js';
 
-/** @import { Batch } from './model.js' */
+/** @import { Batch } from './activity.js' */
 /** @typedef {Batch & {row: number, column: number, before: Dot[]}} Dot */
 
 const COLUMNS_MAX = 28;

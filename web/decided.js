@@ -6,7 +6,7 @@ import { folded, hint, svg, table } from './dom.js';
 import { figure, percent, plural, timeOf } from './format.js';
 import { want } from './group.js';
 
-/** @import { Case } from './model.js' */
+/** @import { Case } from './docket.js' */
 /** @typedef {{sealed: number, decided: number, untilMs: number}} Tally the counts that held until that time */
 
 /** Null if the member's log no longer reaches back so far. @type {(topic: string, ms: number) => Promise<Tally | null>} */

@@ -3,11 +3,15 @@
 import { boundNote, contradicts, exact, reached } from './case.js';
 import { folded, hint, html, table, theirs } from './dom.js';
 import { figure, plural, timeOf } from './format.js';
-import { readCases } from './model.js';
+import * as is from './model.js';
 import { readJson } from './net.js';
 import './rows.js';
 
-/** @import { Case } from './model.js' */
+const readCases = is.object({
+  sealed: is.count, kept_after: is.count, more: is.isTrue,
+  cases: is.listOf(is.object({ number: is.count, question: is.questionId, subject: is.text, outcome: is.maybe(is.text), odds: is.count, time: is.time, decided_so_far: is.count, ballots: is.ballots }), is.PAGE_MAX),
+});
+/** @typedef {ReturnType<typeof readCases>['cases'][0]} Case */
 
 const ROWS_SHOWN = 25;
 

@@ -3,11 +3,19 @@ import { loadTopics } from './adopted.js';
 import { hint, html, render, table, theirList, theirs } from './dom.js';
 import { entriesAddress, figure, whyAddress } from './format.js';
 import { group, nameOf, want } from './group.js';
-import { readEntries } from './model.js';
+import * as is from './model.js';
 import { readJson } from './net.js';
 import { PAGE_ROWS, pager, queryOf, searchField } from './pager.js';
 
 /** @import { Topic } from './model.js' */
+
+const readEntries = is.object({
+  matched: is.count, offset: is.count, next: is.maybe(is.text),
+  entries: is.listOf(is.object({
+    subject: is.text, witnessed_by: is.perMember({}), objected_by: is.perMember({}),
+    list: is.object({ standing: is.place, witnesses: is.count, witnesses_wanted: is.count, cover: is.maybe(is.object({ subject: is.text })) }),
+  }), is.PAGE_MAX),
+});
 /** @typedef {ReturnType<typeof readEntries>} Page */
 /** `cursors` lead to each page after the first. @typedef {{standing: string, text: string, cursors: string[]}} Query */
 

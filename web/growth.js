@@ -4,7 +4,7 @@ import { hint, svg } from './dom.js';
 import { figure } from './format.js';
 import { want } from './group.js';
 
-/** @typedef {ReturnType<typeof import('./model.js').readMoves>} Moves */
+/** @import { Moves } from './lately.js' */
 
 /** The smallest round and even number that is no less. @param {number} count */
 const roundUp = (count) => [1, 2, 4, 6, 8, 10].map((step) => step * 10 ** Math.floor(Math.log10(count))).find((one) => one >= count);

@@ -2,11 +2,21 @@
 import { button, hint, html, table, theirs } from './dom.js';
 import { ageOf, figure, plural, sentence, timeOf, whyAddress } from './format.js';
 import { want } from './group.js';
-import { readBans, readUnbans } from './model.js';
+import * as is from './model.js';
 import { readAbout, readJson } from './net.js';
 import { mayWrite, openSignIn } from './session.js';
 
 /** @import { Child } from './dom.js' */
+
+export const readBans = is.object({
+  has_hosts: is.isTrue, blocked: is.count, by_own: is.count, by_group: is.count, banned: is.count, matched: is.count, offset: is.count, next: is.maybe(is.text),
+  bans: is.listOf(is.object({ ...is.ban, ...is.blocking }), is.PAGE_MAX), objected: is.count, objections: is.listOf(is.object({ subject: is.text, until_us: is.number }), is.PAGE_MAX),
+  benefit: is.maybe(is.object({ days: is.count, dropped_packets: is.count, new_bans: is.count, known_first: is.count, by_lists: is.count, by_partners: is.count })),
+});
+
+const readUnbans = is.object({
+  unbans: is.listOf(is.object({ subject: is.text, still: is.maybe(is.object({ subject: is.text })) }), 1), refusals: is.listOf(is.object({ detail: is.text }), 1),
+});
 /** @typedef {ReturnType<typeof readBans>} Page */
 
 const NEWEST_SHOWN = 5;

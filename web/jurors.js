@@ -3,10 +3,17 @@
 import { bar, card, facts, hint, html, table, theirs } from './dom.js';
 import { figure, percent, plural } from './format.js';
 import { nameOf } from './group.js';
-import { readJuries } from './model.js';
+import * as is from './model.js';
 import { readJson } from './net.js';
 
-/** @import { Jury } from './model.js' */
+const readJuries = is.object({
+  juries: is.listOf(is.object({
+    topic: is.topicName, sealed: is.count, decided: is.count, pending: is.maybe(is.count), stalled: is.maybe(is.count), lapsed: is.maybe(is.count),
+    members: is.perMember({ stalled: is.maybe(is.count),
+      answered: is.count, missed: is.count, contradicted: is.count, warning: is.maybe(is.oneOf('silent', 'contradicts')), detail: is.maybe(is.text) }),
+  }), is.PAGE_MAX),
+});
+/** @typedef {ReturnType<typeof readJuries>['juries'][0]} Jury */
 
 const WARNINGS = {
   silent: ['Silent', 'It may only be late, or its import has stopped.'],

@@ -57,7 +57,7 @@ function casesCard(page, span, turn) {
 
 /** @param {string} name @returns {import('./app.js').View} */
 export function juryView(name) {
-  /** @type {{topic?: import('./model.js').Topic, proposals: import('./model.js').Proposal[], jury?: import('./model.js').Jury, page: Page | null}} */
+  /** @type {{topic?: import('./model.js').Topic, proposals: import('./model.js').Proposal[], jury?: import('./jurors.js').Jury, page: Page | null}} */
   let shown;
   let [after, span] = [null, CASES_SHOWN];
   const turn = (to, cases = span) => {

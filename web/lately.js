@@ -3,10 +3,19 @@ import { bar, button, facts, hint, html, table, theirs } from './dom.js';
 import { field, form, input } from './form.js';
 import { ageOf, entriesAddress, figure, percent, plural, sentence, timeOf, whyAddress } from './format.js';
 import { group, want } from './group.js';
-import { readMoves, readOverlap } from './model.js';
+import * as is from './model.js';
 import { readJson } from './net.js';
 
 /** @import { Child } from './dom.js' */
+
+const readOverlap = is.object({
+  listed: is.count, own: is.object({ new: is.count, listed_before: is.count }),
+  sources: is.listOf(is.object({ name: is.text, listed: is.count, objections: is.count, entries: is.count, alone: is.count, closest: is.maybe(is.text), in_closest: is.count, copy: is.isTrue }), is.MEMBERS_MAX),
+});
+
+const moved = is.object({ days: is.listOf(is.count, is.NOTES_MAX), hours: is.listOf(is.count, is.NOTES_MAX), newest: is.listOf(is.object({ subject: is.text, time_us: is.count }), is.NOTES_MAX) });
+
+const readMoves = is.object({ since_us: is.count, added: moved, dropped: moved, disputed: moved });
 /** @typedef {ReturnType<typeof readMoves>} Moves */
 
 const DAY_MS = 86400000;

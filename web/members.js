@@ -3,10 +3,15 @@ import { bar, button, card, download, facts, hint, html, render, table, theirLis
 import { batchNumber, figure, plural } from './format.js';
 import { group, isUnreachable, nameOf } from './group.js';
 import { jurorsCard, jurorWarnings, loadJuries } from './jurors.js';
-import { readProofs } from './model.js';
+import * as is from './model.js';
 import { readAll } from './net.js';
 
-/** @import { Member, Proof } from './model.js' */
+/** @import { Member } from './model.js' */
+
+const readProofs = is.object({
+  proofs: is.listOf(is.object({ member: is.count, name: is.text, kind: is.text, at: is.count, proof: is.like(/^[A-Za-z0-9+/=]*$/) })),
+});
+/** @typedef {ReturnType<typeof readProofs>['proofs'][0]} Proof */
 
 const QUIET_MS = 3000;
 const SUSPICIONS = {

@@ -1,12 +1,12 @@
 // The shape of the member's responses. Invariant: whatever leaves this file has the types that the views rely on,
-// however hostile the response was, and every list is bounded.
+// however hostile the response was, and every list is bounded. A response that only one module reads is described there,
+// with these checks, so that the other views don't wait for it.
 
-const MEMBERS_MAX = 256;
+export const MEMBERS_MAX = 256;
 const HYPOTHESES_MAX = 64;
 const COVERS_MAX = 128;
-const BATCHES_MAX = 640;
-const NOTES_MAX = 64;
-const PAGE_MAX = 1000;
+export const NOTES_MAX = 64;
+export const PAGE_MAX = 1000;
 const PROPOSALS_MAX = 8 * MEMBERS_MAX;
 
 /** Takes a value and the name of its field; returns what is kept, or throws.
@@ -19,43 +19,43 @@ const fail = (field) => {
 };
 
 /** @type {Check<string>} */
-const text = (value, field) => (typeof value === 'string' && value.length <= 4096 ? value : fail(field));
+export const text = (value, field) => (typeof value === 'string' && value.length <= 4096 ? value : fail(field));
 /** @type {Check<number>} */
-const number = (value, field) => (Number.isFinite(value) ? value : fail(field));
+export const number = (value, field) => (Number.isFinite(value) ? value : fail(field));
 /** @type {Check<number>} */
-const count = (value, field) => (Number.isInteger(value) && value >= 0 ? value : fail(field));
+export const count = (value, field) => (Number.isInteger(value) && value >= 0 ? value : fail(field));
 /** @type {Check<boolean>} */
-const isTrue = (value) => value === true;
+export const isTrue = (value) => value === true;
 /** @type {Check<number>} */
-const share = (value, field) => Math.min(1, Math.max(0, number(value, field)));
+export const share = (value, field) => Math.min(1, Math.max(0, number(value, field)));
 /** @type {(pattern: RegExp) => Check<string>} */
-const like = (pattern) => (value, field) => (typeof value === 'string' && pattern.test(value) ? value : fail(field));
+export const like = (pattern) => (value, field) => (typeof value === 'string' && pattern.test(value) ? value : fail(field));
 /** @type {<W extends string>(...words: W[]) => Check<W>} */
-const oneOf = (...words) => (value, field) => (words.includes(value) ? value : fail(field));
+export const oneOf = (...words) => (value, field) => (words.includes(value) ? value : fail(field));
 /** @type {<T>(check: Check<T>) => Check<T | null>} */
-const maybe = (check) => (value, field) => (value === null || value === undefined ? null : check(value, field));
+export const maybe = (check) => (value, field) => (value === null || value === undefined ? null : check(value, field));
 /** @type {<T>(check: Check<T>, most?: number) => Check<T[]>} */
-const listOf = (check, most = 100000) => (value, field) =>
+export const listOf = (check, most = 100000) => (value, field) =>
   (Array.isArray(value) && value.length <= most ? value.map((each) => check(each, field)) : fail(field));
 /** @type {<C extends Record<string, Check<any>>>(checks: C) => Check<{[F in keyof C]: ReturnType<C[F]>}>} */
-const object = (checks) => (value) =>
+export const object = (checks) => (value) =>
   Object.assign({}, ...Object.entries(checks).map(([field, check]) => ({ [field]: check(value?.[field], field) })));
 /** @template {Record<string, Check<any>>} C @param {C} checks */
-const perMember = (checks) => listOf(object({ member: count, name: text, ...checks }), MEMBERS_MAX);
+export const perMember = (checks) => listOf(object({ member: count, name: text, ...checks }), MEMBERS_MAX);
 
-const questionId = like(/^[0-9a-f]{32}$/);
-const status = oneOf('open', 'decided', 'undecided');
+export const questionId = like(/^[0-9a-f]{32}$/);
+export const status = oneOf('open', 'decided', 'undecided');
 /** @type {Check<string>} */
-const time = (value, field) => (Date.parse(like(/^[\d-]{10}T[\d:]{8}Z$/)(value, field)) >= 0 ? value : fail(field));
+export const time = (value, field) => (Date.parse(like(/^[\d-]{10}T[\d:]{8}Z$/)(value, field)) >= 0 ? value : fail(field));
 const posterior = listOf(share, HYPOTHESES_MAX);
 const logs = listOf(number, HYPOTHESES_MAX);
 const interval = object({ members: count, low: maybe(number), high: maybe(number) });
 
 // Measured values stay text, so that nothing rounds them.
-const decimal = like(/^-?\d{1,20}(\.\d{1,15})?$/);
+export const decimal = like(/^-?\d{1,20}(\.\d{1,15})?$/);
 const range = object({ members: count, low: maybe(decimal), high: maybe(decimal) });
 
-const topicName = like(/^[a-z][a-z0-9-]{0,31}$/);
+export const topicName = like(/^[a-z][a-z0-9-]{0,31}$/);
 const trackRecord = (value, field) => {
   const record = object({ verdicts: count, right: count })(value, field);
   return record.verdicts >= Math.max(1, record.right) && record.verdicts <= 1e6 ? record : fail(field);
@@ -65,14 +65,14 @@ const terms = object({
   window: number, deadline: number, track_record: maybe(trackRecord), compat: maybe(text), one_in: maybe(count), by_class: isTrue,
 });
 
-const place = oneOf('listed', 'disputed', 'unlisted');
-const finding = object({
+export const place = oneOf('listed', 'disputed', 'unlisted');
+export const finding = object({
   standing: place, below: maybe(place), witnesses: count, witnesses_wanted: count, cover: maybe(object({ subject: text })),
   witnessed_by: perMember({}), objected_by: perMember({}), held_by: maybe(text),
   covers: listOf(object({ subject: text, question: questionId }), COVERS_MAX),
 });
 
-const ballots = perMember({ vote: maybe(text), odds: count });
+export const ballots = perMember({ vote: maybe(text), odds: count });
 const belief = object({
   list: maybe(finding), jury: maybe(object({ one_in: count, by_class: isTrue, odds: count, members: count })), ballots: maybe(ballots),
   question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number', 'median', 'independent'),
@@ -131,102 +131,10 @@ export const readTopics = object({
   topics: listOf(object({ ...topicFields, subjects: count, listed: count, disputed: count }), PAGE_MAX), proposals: listOf(proposal, PROPOSALS_MAX),
 });
 
-const straying = listOf(object({ name: maybe(text), topic: topicName, subject: text, missed: count, rounds: count }), 1024);
-export const readRounds = object({
-  unit: maybe(text), straying,
-  rounds: listOf(object({
-    question: questionId, subject: text, time, status, value: decimal, low: maybe(decimal), high: maybe(decimal), tolerance: decimal,
-  }), PAGE_MAX),
-});
+export const straying = listOf(object({ name: maybe(text), topic: topicName, subject: text, missed: count, rounds: count }), 1024);
 
-export const readCases = object({
-  sealed: count, kept_after: count, more: isTrue,
-  cases: listOf(object({ number: count, question: questionId, subject: text, outcome: maybe(text), odds: count, time, decided_so_far: count, ballots }), PAGE_MAX),
-});
-
-export const readJuries = object({
-  juries: listOf(object({
-    topic: topicName, sealed: count, decided: count, pending: maybe(count), stalled: maybe(count), lapsed: maybe(count),
-    members: perMember({ stalled: maybe(count),
-      answered: count, missed: count, contradicted: count, warning: maybe(oneOf('silent', 'contradicts')), detail: maybe(text) }),
-  }), PAGE_MAX),
-});
-
-const foundFields = {
-  subject: text, question: questionId, standing: oneOf('listed', 'disputed', 'cleared', 'open', 'unknown'), probability: maybe(share), support: count,
-};
-
-export const readLookup = object({
-  subjects: listOf(object({ ...foundFields, networks: listOf(object(foundFields), PAGE_MAX), list: maybe(finding), left_out: maybe(object({ detail: text })) }), 1),
-});
-
-export const readObjections = object({
-  budget: maybe(count), members: perMember({ held: count }), next: maybe(text),
-  entries: listOf(object({ subject: text, objections: perMember({ unblock: isTrue, reason: maybe(text) }) }), PAGE_MAX),
-});
-
-export const readEntries = object({
-  matched: count, offset: count, next: maybe(text),
-  entries: listOf(object({
-    subject: text, witnessed_by: perMember({}), objected_by: perMember({}),
-    list: object({ standing: place, witnesses: count, witnesses_wanted: count, cover: maybe(object({ subject: text })) }),
-  }), PAGE_MAX),
-});
-
-const ban = { subject: text, host: text, jail: maybe(text), since_us: maybe(number), until_us: number };
-const blocking = { blocked: isTrue, lift: maybe(oneOf('unban', 'unblock')) };
-
-export const readBans = object({
-  has_hosts: isTrue, blocked: count, by_own: count, by_group: count, banned: count, matched: count, offset: count, next: maybe(text),
-  bans: listOf(object({ ...ban, ...blocking }), PAGE_MAX), objected: count, objections: listOf(object({ subject: text, until_us: number }), PAGE_MAX),
-  benefit: maybe(object({ days: count, dropped_packets: count, new_bans: count, known_first: count, by_lists: count, by_partners: count })),
-});
-
-export const readBlocking = object({
-  has_hosts: isTrue,
-  subjects: listOf(object({
-    ...blocking, bans: listOf(object(ban), PAGE_MAX), lists: listOf(object({ list: oneOf('own', 'group'), entry: text, until_us: maybe(number) }), 2),
-    spared: maybe(object({ by: text, entry: maybe(text) })),
-  }), 1),
-});
-
-export const readUnbans = object({
-  unbans: listOf(object({ subject: text, still: maybe(object({ subject: text })) }), 1), refusals: listOf(object({ detail: text }), 1),
-});
-
-export const readUnblocked = object({ subject: text });
-
-export const readOwnReports = object({ subjects: listOf(object({ reports: listOf(object({ tag: text })) }), 1) });
-
-export const readSources = object({
-  other_reports: count,
-  sources: listOf(object({
-    name: text, kind: text, state: oneOf('ok', 'waiting', 'failing', 'stale'), reports: count, last_success_us: maybe(count),
-    token: maybe(text), topic: maybe(topicName), origin: maybe(text), last_failure_us: maybe(count), failure: maybe(text),
-    lists: maybe(listOf(object({
-      name: text, state: oneOf('ok', 'failing', 'stale'), entries: count, last_success_us: maybe(count), stale_from_us: maybe(count),
-      origin: maybe(text), publisher: maybe(text), terms: maybe(text), failure: maybe(text), notice: maybe(text),
-    }))),
-    support: maybe(object({ entries: count, orphaned: count, paired: count, first: maybe(text), second: maybe(text) })),
-  })),
-});
-
-export const readFollowers = object({
-  followers: listOf(object({ topic: topicName, token: maybe(text), address: maybe(text), state: oneOf('current', 'behind', 'silent'), last_visit_us: count })),
-});
-
-export const readHosts = object({
-  hosts: listOf(object({ name: text, state: oneOf('ok', 'waiting', 'trouble', 'silent'), trouble: maybe(text), observes: isTrue, bans: count,
-    last_ban_us: maybe(count), address: maybe(text), last_visit_us: maybe(count), allowed: listOf(text) })),
-});
-
-export const readOverlap = object({
-  listed: count, own: object({ new: count, listed_before: count }),
-  sources: listOf(object({ name: text, listed: count, objections: count, entries: count, alone: count, closest: maybe(text), in_closest: count, copy: isTrue }), MEMBERS_MAX),
-});
-
-const moved = object({ days: listOf(count, NOTES_MAX), hours: listOf(count, NOTES_MAX), newest: listOf(object({ subject: text, time_us: count }), NOTES_MAX) });
-export const readMoves = object({ since_us: count, added: moved, dropped: moved, disputed: moved });
+export const ban = { subject: text, host: text, jail: maybe(text), since_us: maybe(number), until_us: number };
+export const blocking = { blocked: isTrue, lift: maybe(oneOf('unban', 'unblock')) };
 
 export const readEvidence = object({
   evidence: listOf(object({
@@ -267,29 +175,11 @@ export const readMembers = object({
   }),
 });
 
-export const readProofs = object({
-  proofs: listOf(object({ member: count, name: text, kind: text, at: count, proof: like(/^[A-Za-z0-9+/=]*$/) })),
-});
-
 export const readRole = object({ role: maybe(oneOf('list', 'own', 'report,list', 'report,own', 'read', 'write', 'admin')) });
-
-export const readAsked = object({ question: questionId, ack: text, exists: isTrue });
 
 export const readWritten = object({
   ack: text, duplicate: isTrue, warning: maybe(text), refusals: maybe(listOf(object({ detail: text }))),
 });
-
-const batch = object({
-  member: count, seq: count, wall_us: number, items: count,
-  deps: listOf(object({ member: count, seq: count }), MEMBERS_MAX),
-});
-
-/** The newest batches, the same number from each lane. @param {unknown} value */
-export function readBatches(value) {
-  const { lanes } = object({ lanes: listOf(object({ batches: listOf(batch) }), MEMBERS_MAX) })(value);
-  const most = Math.max(2, Math.floor(BATCHES_MAX / lanes.length));
-  return lanes.flatMap(({ batches }) => batches.sort((a, b) => b.seq - a.seq).slice(0, most));
-}
 
 /** @typedef {ReturnType<typeof readQuestion>} Question */
 /** @typedef {ReturnType<typeof readQuestions>} Listing */
@@ -298,13 +188,8 @@ export function readBatches(value) {
 /** @typedef {ReturnType<typeof readHistory>['points'][0]} Point */
 /** @typedef {ReturnType<typeof readStatus>} Status */
 /** @typedef {ReturnType<typeof readMembers>['members'][0]} Member */
-/** @typedef {ReturnType<typeof readProofs>['proofs'][0]} Proof */
 /** @typedef {ReturnType<typeof ballots>[0]} Ballot */
-/** @typedef {ReturnType<typeof readCases>['cases'][0]} Case */
-/** @typedef {ReturnType<typeof readJuries>['juries'][0]} Jury */
-/** @typedef {ReturnType<typeof batch>} Batch */
 /** @typedef {ReturnType<typeof finding>} Finding */
 /** @typedef {ReturnType<typeof terms>} Terms */
-/** @typedef {ReturnType<typeof readRounds>['rounds']} Rounds */
 /** @typedef {ReturnType<typeof readTopics>['topics'][0]} Topic */
 /** @typedef {ReturnType<typeof proposal>} Proposal */

@@ -2,8 +2,13 @@
 import { bar, card, hint, html, table, theirs } from './dom.js';
 import { figure, sentence, whyAddress } from './format.js';
 import { want } from './group.js';
-import { readObjections } from './model.js';
+import * as is from './model.js';
 import { readJson } from './net.js';
+
+const readObjections = is.object({
+  budget: is.maybe(is.count), members: is.perMember({ held: is.count }), next: is.maybe(is.text),
+  entries: is.listOf(is.object({ subject: is.text, objections: is.perMember({ unblock: is.isTrue, reason: is.maybe(is.text) }) }), is.PAGE_MAX),
+});
 
 const ENTRIES_SHOWN = 50;
 const FRESH_MS = 60000; // The member goes through all its subjects for this, so it is asked again only after a change or a while.

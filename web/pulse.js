@@ -2,10 +2,27 @@
 import { html, theirs } from './dom.js';
 import { figure, percent, sentence } from './format.js';
 import { group, nameOf, want } from './group.js';
-import { readFollowers, readSources } from './model.js';
+import * as is from './model.js';
 import { readJson } from './net.js';
 
 /** @import { Child } from './dom.js' */
+
+const readSources = is.object({
+  other_reports: is.count,
+  sources: is.listOf(is.object({
+    name: is.text, kind: is.text, state: is.oneOf('ok', 'waiting', 'failing', 'stale'), reports: is.count, last_success_us: is.maybe(is.count),
+    token: is.maybe(is.text), topic: is.maybe(is.topicName), origin: is.maybe(is.text), last_failure_us: is.maybe(is.count), failure: is.maybe(is.text),
+    lists: is.maybe(is.listOf(is.object({
+      name: is.text, state: is.oneOf('ok', 'failing', 'stale'), entries: is.count, last_success_us: is.maybe(is.count), stale_from_us: is.maybe(is.count),
+      origin: is.maybe(is.text), publisher: is.maybe(is.text), terms: is.maybe(is.text), failure: is.maybe(is.text), notice: is.maybe(is.text),
+    }))),
+    support: is.maybe(is.object({ entries: is.count, orphaned: is.count, paired: is.count, first: is.maybe(is.text), second: is.maybe(is.text) })),
+  })),
+});
+
+const readFollowers = is.object({
+  followers: is.listOf(is.object({ topic: is.topicName, token: is.maybe(is.text), address: is.maybe(is.text), state: is.oneOf('current', 'behind', 'silent'), last_visit_us: is.count })),
+});
 
 const FRESH_MS = 4000; // There may be thousands of followers, and their visits bring no event.
 

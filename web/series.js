@@ -3,10 +3,16 @@ import { chart } from './chart.js';
 import { card, folded, hint, html, render, svg, table, theirs } from './dom.js';
 import { timeOf } from './format.js';
 import { want } from './group.js';
-import { readRounds } from './model.js';
+import * as is from './model.js';
 import { readJson } from './net.js';
 
-/** @import { Rounds } from './model.js' */
+const readRounds = is.object({
+  unit: is.maybe(is.text), straying: is.straying,
+  rounds: is.listOf(is.object({
+    question: is.questionId, subject: is.text, time: is.time, status: is.status, value: is.decimal, low: is.maybe(is.decimal), high: is.maybe(is.decimal), tolerance: is.decimal,
+  }), is.PAGE_MAX),
+});
+/** @typedef {ReturnType<typeof readRounds>['rounds']} Rounds */
 
 const ROUNDS_SHOWN = 240;
 const ROUND_COLUMNS = ['Round', 'Value', 'Range', 'Status'];

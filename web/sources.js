@@ -2,11 +2,16 @@
 import { card, hint, html, render, table, theirs } from './dom.js';
 import { ageOf, figure, percent, plural, sentence, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
-import { readHosts } from './model.js';
+import * as is from './model.js';
 import { readJson } from './net.js';
 import { Pulse, STATES } from './pulse.js';
 
 /** @import { Child, Children } from './dom.js' */
+
+const readHosts = is.object({
+  hosts: is.listOf(is.object({ name: is.text, state: is.oneOf('ok', 'waiting', 'trouble', 'silent'), trouble: is.maybe(is.text), observes: is.isTrue, bans: is.count,
+    last_ban_us: is.maybe(is.count), address: is.maybe(is.text), last_visit_us: is.maybe(is.count), allowed: is.listOf(is.text) })),
+});
 /** @typedef {Pulse['shown']} Shown */
 /** @typedef {ReturnType<typeof readHosts>['hosts']} Hosts */
 

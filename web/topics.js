@@ -15,7 +15,9 @@ import { readJson } from './net.js';
 import { Pulse } from './pulse.js';
 import { topicLink } from './terms.js';
 
-/** @import { Case, Jury, Listing, Topic } from './model.js' */
+/** @import { Case } from './docket.js' */
+/** @import { Jury } from './jurors.js' */
+/** @import { Listing, Topic } from './model.js' */
 
 const TOPICS_DETAILED = 3; // Of each kind. The others show only their counts, so that a poll stays cheap with many topics.
 const MEMBERS_SHOWN = 10;

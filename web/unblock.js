@@ -4,11 +4,16 @@ import { button, card, hint, html, render, theirs } from './dom.js';
 import { field, form, input } from './form.js';
 import { sentence } from './format.js';
 import { group, nameOf, want } from './group.js';
-import { readOwnReports, readUnblocked, readWritten } from './model.js';
+import * as is from './model.js';
+import { readWritten } from './model.js';
 import { post, readAbout } from './net.js';
 import { mayWrite, signInPrompt } from './session.js';
 
-/** @typedef {{topic: import('./model.js').Topic, found: ReturnType<typeof import('./model.js').readLookup>['subjects'][0], isBlocked: boolean, isSpared: boolean}} Target */
+const readUnblocked = is.object({ subject: is.text });
+
+const readOwnReports = is.object({ subjects: is.listOf(is.object({ reports: is.listOf(is.object({ tag: is.text })) }), 1) });
+
+/** @typedef {{topic: import('./model.js').Topic, found: import('./why.js').Found, isBlocked: boolean, isSpared: boolean}} Target */
 
 const OBSERVATION = 'unblock';
 const OBSERVATION_TAG = 'a65cd796f61935a4'; // The start of its SHA-256.

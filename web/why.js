@@ -5,7 +5,8 @@ import { badge, forgeryWarning } from './certificate.js';
 import { hint, html, render, theirs } from './dom.js';
 import { timeOf } from './format.js';
 import { Lifter } from './hosts.js';
-import { readBlocking, readLookup, readQuestion } from './model.js';
+import * as is from './model.js';
+import { readQuestion } from './model.js';
 import { readJson } from './net.js';
 import { Reports } from './reports.js';
 import { tellCard } from './tell.js';
@@ -13,6 +14,22 @@ import { supportOf } from './terms.js';
 import { unblockCard } from './unblock.js';
 
 /** @import { Question, Topic } from './model.js' */
+
+const foundFields = {
+  subject: is.text, question: is.questionId, standing: is.oneOf('listed', 'disputed', 'cleared', 'open', 'unknown'), probability: is.maybe(is.share), support: is.count,
+};
+
+const readLookup = is.object({
+  subjects: is.listOf(is.object({ ...foundFields, networks: is.listOf(is.object(foundFields), is.PAGE_MAX), list: is.maybe(is.finding), left_out: is.maybe(is.object({ detail: is.text })) }), 1),
+});
+
+const readBlocking = is.object({
+  has_hosts: is.isTrue,
+  subjects: is.listOf(is.object({
+    ...is.blocking, bans: is.listOf(is.object(is.ban), is.PAGE_MAX), lists: is.listOf(is.object({ list: is.oneOf('own', 'group'), entry: is.text, until_us: is.maybe(is.number) }), 2),
+    spared: is.maybe(is.object({ by: is.text, entry: is.maybe(is.text) })),
+  }), 1),
+});
 /** @typedef {ReturnType<typeof readLookup>['subjects'][0]} Found */
 /** @typedef {ReturnType<typeof readBlocking>['subjects'][0]} Blocking */
 
