@@ -88,6 +88,8 @@ static bool odds_view_check(const json_t *row) {
                  reply_whole(check, "allowed"), is_broken ? "BROKEN" : reply_text(check, "finding", ""));
     if (json_is_string(json_object_get(check, "class")))
         (void)printf(", in \"%s\"", screen_name(reply_text(check, "class", "")));
+    else if (reply_whole(check, "cases") > reply_whole(row, "cases"))
+        (void)printf(", in the %lld rows of its time", reply_whole(check, "cases"));
     (void)putchar('\n');
     return is_broken;
 }

@@ -6,6 +6,7 @@
 #include "base/region.h"
 #include "machine/state.h"
 #include "stage.h"
+#include "wire/roll_call.h"
 #include "wire/round.h"
 
 #define JURORS_WINDOW_US UINT64_C(600000000)
@@ -324,6 +325,25 @@ static void each_begun_case_is_sealed_pending_or_lapsed_and_those_of_a_minority_
     stage_end(&stage);
 }
 
+static void a_roll_call_marks_a_member_from_its_proof_on(void **state) {
+    struct stage stage = jurors_stage(STATE_BYTES_MIN);
+    struct hash running = {{0}};
+    (void)state;
+    for (uint32_t number = 0; number < 2; number++) {
+        struct docket_entry entry;
+        struct roll_seal seal;
+        if (number == 1) standing_on_proof(machine_of(&stage)->standing, 2, STANDING_PROOF_FORK);
+        for (uint32_t m = 0; m < JURORS; m++) (void)jurors_cast(&stage, m, number, number + 1, 0);
+        const struct record_belief verdict = jurors_verdict(&stage, number + 1, &entry);
+        assert_int_equal(roll_seal_of(&verdict, &seal), STATUS_OK);
+        assert_int_equal(member_set_count(&seal.guilty), number);
+        assert_int_equal(member_set_has(&seal.guilty, 2), number);
+        assert_true(hash_equal(&seal.before, &running));
+        running = roll_hash_after(&seal, &entry);
+    }
+    stage_end(&stage);
+}
+
 static void a_deadline_gives_each_begun_case_a_row_but_no_verdict_without_a_quorum(void **state) {
     struct stage stage = jurors_stage(STATE_BYTES_MIN);
     struct docket_entry entry;
@@ -486,6 +506,7 @@ int main(int count, char **arguments) {
         cmocka_unit_test(a_year_of_cases_leaves_the_state_level_and_its_first_day_provable),
     };
     const struct CMUnitTest newer[] = {
+        cmocka_unit_test(a_roll_call_marks_a_member_from_its_proof_on),
         cmocka_unit_test(each_begun_case_is_sealed_pending_or_lapsed_and_those_of_a_minority_are_not),
         cmocka_unit_test(a_deadline_gives_each_begun_case_a_row_but_no_verdict_without_a_quorum),
         cmocka_unit_test(liars_who_join_one_members_old_case_get_nobody_named),
