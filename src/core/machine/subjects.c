@@ -221,7 +221,9 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
     if (!topic_is_list(&target.record->terms)) {
         struct machine_report own;
         if (row == NULL && sealed_ids_have(&machine->subjects.sealed, id))
-            return caseload_is_late_note(machine, item) ? STATUS_OK : STATUS_QUESTION_CLOSED;
+            return caseload_is_late_note(machine, item)
+                       ? rounds_check(target.record, NULL, target.subject, member, item)
+                       : STATUS_QUESTION_CLOSED;
         if (row == NULL && tombstones_have(rounds_tombstones(machine, &target.record->terms), id))
             return STATUS_QUESTION_CLOSED;
         TRY(rounds_check(target.record, row, target.subject, member, item));

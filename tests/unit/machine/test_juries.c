@@ -366,10 +366,10 @@ static void liars_who_join_one_members_old_case_get_nobody_named(void **state) {
     struct stage stage = jurors_stage(STATE_BYTES_MIN);
     (void)state;
     jurors_agree(&stage, jurors_timing(JURORS_WINDOW_US, false));
-    for (uint32_t m = 0; m < JURORS; m++) (void)jurors_cast(&stage, m, 0, m == 0 ? 2 : 1, 1);
-    for (uint32_t m = 5; m < JURORS; m++) (void)jurors_cast(&stage, m, 1, 2, 1);
+    for (uint32_t m = 0; m < JURORS; m++) (void)jurors_cast(&stage, m, 0, m == 0 ? 3 : 1, 1);
+    for (uint32_t m = 5; m < JURORS; m++) (void)jurors_cast(&stage, m, 1, 3, 1);
     stage_wait(&stage, JURORS_WINDOW_US);
-    assert_true(jurors_have(&stage, 2, 0, 0) && jurors_named(&stage) == 0);
+    assert_true(jurors_have(&stage, 3, 0, 0) && jurors_named(&stage) == 0);
     stage_end(&stage);
 }
 
@@ -392,6 +392,9 @@ static void an_early_jury_calls_only_a_member_silent_that_does_not_vote(void **s
     struct item note = jurors_ballot(&stage, 3, 1, 9);
     assert_int_equal(stage_say(&stage, 6, note, NULL), STATUS_QUESTION_CLOSED);
     note.tell.observation = slice_of_text(ROUND_LATE);
+    note.tell.loglik[0] = 2;
+    assert_int_equal(stage_say(&stage, 6, note, NULL), STATUS_WANTS_VOTE);
+    note.tell.loglik[0] = 1;
     assert_int_equal(stage_say(&stage, 6, note, NULL), STATUS_OK);
     assert_true(jurors_named(&stage) == 0 && machine_subjects_count(machine_of(&stage)) == 0);
     stage_end(&stage);
@@ -460,6 +463,85 @@ static void no_case_is_judged_twice_within_its_lifetime_and_then_its_id_goes(voi
     stage_end(&stage);
 }
 
+/* Other terms, the jury's end, newer rules, or a member less. */
+static struct item jurors_draw_change(const struct stage *stage, struct prng *prng) {
+    const struct roster *roster = machine_roster(machine_of(stage));
+    uint64_t deadline_us = prng_below(prng, 4) * JURORS_WINDOW_US / 2, draw = prng_below(prng, 8);
+    struct item item = jurors_timing(deadline_us, prng_chance(prng, 2, 3));
+    item.topic.terms.lifetime_us = (1 + prng_below(prng, 4)) * JURORS_WINDOW_US;
+    item.topic.terms.terms.one_in += (uint32_t)prng_below(prng, 2);
+    item.topic.is_end = draw == 0;
+    if (roster->rules >= RULES_DOCKETS && draw != 1) return item;
+    item = (struct item){.kind = ITEM_RECONFIGURE, .reconfigure = {.change = CHANGE_RULES, .rules = RULES_DOCKETS}};
+    if (draw == 1) item.reconfigure = (struct reconfigure){.change = CHANGE_REMOVE, .member = JURORS - 1};
+    item.reconfigure.epoch = roster->epoch;
+    return item;
+}
+
+/* One block, in which a change may come between the ballots. */
+static void jurors_play_block(struct stage *stage, struct prng *prng, uint32_t first_case) {
+    const struct item change = jurors_draw_change(stage, prng);
+    const bool has_change = prng_chance(prng, 1, 4);
+    const size_t first = stage->book->count;
+    struct machine_topic topic;
+    bool has_jury = machine_find_topic(machine_of(stage), slice_of_text("t"), &topic) == STATUS_OK;
+    for (uint32_t m = 0; m < machine_heads(machine_of(stage)); m++) {
+        if (has_change || !has_jury) book_item(stage->book, &change);
+        for (uint32_t i = first_case; has_jury && i < first_case + 8; i++)
+            if (prng_chance(prng, 1 + i % 3, 6)) jurors_add(stage, i, prng_chance(prng, 1, 5), JURORS_NEEDED);
+        book_seal(stage->book, m, stage->now_us += 1000, 0, NULL);
+    }
+    stage->world->refusals_count = 0;
+    world_block(stage->world, first, stage->book->count, NULL);
+    if (machine_next_roster(machine_of(stage)) != NULL) stage_wait(stage, 1);
+}
+
+static uint64_t jurors_begun(const struct stage *stage) {
+    struct machine_topic topic;
+    if (machine_find_topic(machine_of(stage), slice_of_text("t"), &topic) != STATUS_OK) return 0;
+    assert_true(machine_stalled(machine_of(stage), topic.record.name) <= topic.record.caseload.pending &&
+                topic.record.caseload.pending <= machine_subjects_count(machine_of(stage)));
+    return topic.record.caseload.sealed + topic.record.caseload.pending + topic.record.caseload.lapsed;
+}
+
+static void jurors_refound_without_the_first(struct stage *stage) {
+    struct genesis heir;
+    machine_heir(machine_of(stage), &heir);
+    memset(heir.keys[0], 0, sizeof heir.keys[0]);
+    memset(heir.member_names[0], 0, sizeof heir.member_names[0]);
+    machine_refound(machine_of(stage), &heir);
+    const struct slice saved = world_save(stage->world);
+    heir.after.state_bytes = saved.bytes;
+    heir.after.state = snapshot_record_of(saved, heir.after.height).root;
+    world_free(stage->world);
+    stage->world = world_new(&heir, stage->book);
+    assert_int_equal(machine_found(machine_of(stage), saved), STATUS_OK);
+    free((void *)(uintptr_t)saved.data);
+}
+
+static void no_change_or_snapshot_or_successor_loses_a_begun_case(void **state) {
+    struct prng prng = seeded_prng();
+    uint64_t inherited = 0;
+    (void)state;
+    for (uint32_t game = 0; game < 8; game++) {
+        struct stage stage = jurors_stage_under(RULES_CALIBRATED, STATE_BYTES_MIN);
+        uint64_t begun = 0;
+        for (uint32_t turn = 0; turn < 30; turn++) {
+            struct machine_topic topic;
+            jurors_play_block(&stage, &prng, 2 * turn);
+            stage_check_snapshot(&stage, prng_below(&prng, JURORS_WINDOW_US / 2));
+            assert_true(jurors_begun(&stage) >= begun ||
+                        machine_find_topic(machine_of(&stage), slice_of_text("t"), &topic) != STATUS_OK);
+            begun = jurors_begun(&stage);
+        }
+        jurors_refound_without_the_first(&stage);
+        assert_true(jurors_begun(&stage) >= begun);
+        inherited += begun;
+        stage_end(&stage);
+    }
+    assert_true(inherited > 0);
+}
+
 static struct question_id jurors_id(uint64_t number) {
     const uint64_t words[] = {number * UINT64_C(0x9e3779b97f4a7c15), ~number * UINT64_C(0xd1b54a32d192ed03)};
     struct question_id id;
@@ -515,6 +597,7 @@ int main(int count, char **arguments) {
         cmocka_unit_test(a_window_that_has_begun_ends_with_a_row_whatever_changes),
         cmocka_unit_test(the_move_to_these_rules_counts_the_open_cases_and_keeps_the_sealed_ones),
         cmocka_unit_test(no_case_is_judged_twice_within_its_lifetime_and_then_its_id_goes),
+        cmocka_unit_test(no_change_or_snapshot_or_successor_loses_a_begun_case),
         cmocka_unit_test(when_ids_fill_their_memory_those_that_end_soonest_go_until_the_budget_grows),
     };
     jurors_are_at_scale = count > 1 && strcmp(arguments[1], "year") == 0;
