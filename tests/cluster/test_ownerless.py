@@ -114,6 +114,9 @@ def asking_again_outlasts_a_member(cluster: Cluster) -> None:
     def again(subject: str) -> tuple[str, str]:
         return ask(cluster, subject, "--one-in", "99")
 
+    crowded = WORN | {"subject": "crowded"}
+    crowd = [crowded | {"hypotheses": ["yes", f"no{i}"]} for i in range(32)]
+    cluster.members[0].post("/v1/questions", [*crowd, crowded | {"one_in": 99}])
     running, ended, split = (again(subject)[0] for subject in ("running", "ended", "split"))
     own = cluster.members[0].ask(**WORN, one_in=99)
     cluster.members[3].tell_lines(rows(ended), "final")
@@ -130,6 +133,9 @@ def asking_again_outlasts_a_member(cluster: Cluster) -> None:
     assert cluster.members[0].ask(**WORN, one_in=99) == own
     question, said = again("ended")
     assert question == ended and "decided: yes" in said, said
+    asks = [WORN | {"subject": f"part{i}"} for i in range(32)]
+    answer = cluster.members[0].post("/v1/questions", [*asks, crowded | {"one_in": 99}])
+    assert "too many questions to tell" in str(answer), answer
 
     alike, said = ask(cluster, "running", "--one-in", "99", "--deadline", "1h")
     assert running[:12] in said, said

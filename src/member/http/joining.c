@@ -176,17 +176,18 @@ static struct joining_choice joining_find_earlier(struct request *request, const
     (void)title_names(item->ask.title, item->ask.about.subject, names);
     uint32_t left = s->accepted + s->duplicates < JOINING_TWINS_MAX ? JOINING_EARLIER_MAX : JOINING_TWINS_MAX;
     struct hash members = item->ask.commitment;
+    bool has_reached_today = false;
     for (row.number = INT64_MIN;
          left > 0 && catalog_next_named(&index->catalog, subject_text(names), row.number + 1, &row); left--) {
         if (!index_look(index, &row.id, &other) || !record_is_ownerless(&other.belief)) continue;
-        if (hash_equal(&other.belief.commitment, &members) ||
-            hash_equal(&other.belief.commitment, &item->ask.commitment))
-            continue;
+        const bool is_todays = hash_equal(&other.belief.commitment, &item->ask.commitment);
+        has_reached_today |= is_todays;
+        if (is_todays || hash_equal(&other.belief.commitment, &members)) continue;
         members = other.belief.commitment;
         const struct joining_choice choice = joining_weigh(request, *item, members);
         if (choice.rank > best.rank) best = choice;
     }
-    best.is_unsure = left == 0 && !hash_equal(&members, &item->ask.commitment);
+    best.is_unsure = left == 0 && (!has_reached_today || !hash_equal(&members, &item->ask.commitment));
     return best;
 }
 
