@@ -653,7 +653,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "follower_failing"}
             exp_annotations:
               summary: "a follower of a does not apply its list (follower_failing)"
-              description: "A follower with a token says that a part of it fails, or has kept asking for the same changes for half a minute. Or a host has not asked for 5 minutes. `credimus status` names it. Look at its log, or revoke its token if it is retired."
+              description: "A follower with a token says that a part of it fails, or has kept asking for the same changes for half a minute. Or a host has not asked for 15 minutes. `credimus status` names it. Look at its log, or revoke its token if it is retired."
       - eval_time: 15m
         alertname: CredimusForgotten
         exp_alerts:

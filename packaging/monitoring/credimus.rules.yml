@@ -304,7 +304,7 @@ groups:
           summary: "a follower of {{ $labels.instance }} does not apply its list ({{ $labels.cause }})"
           description: >-
             A follower with a token says that a part of it fails, or has kept asking for the same changes for half a
-            minute. Or a host has not asked for 5 minutes. `credimus status` names it. Look at its log, or revoke its
+            minute. Or a host has not asked for 15 minutes. `credimus status` names it. Look at its log, or revoke its
             token if it is retired.
       - alert: CredimusJuryStalled
         expr: credimus_cause{cause="jury_stalled"} == 1

@@ -176,12 +176,15 @@ def followers_that_say_nothing_are_found_out() -> None:
             tell([member], [address])
             return int(member.status()["final_height"])
 
+        assert b"credimus_cause{" not in member.get("/metrics"), "a host that is awaited is no problem"
         heights = [report(f"192.0.2.{k}") for k in (1, 2, 3)]
         for since in heights[:2]:
             visit(heights[0], False)
             visit(since)
             cluster.skip(600 if since == heights[0] else 40)
             assert causes(member) == {}, "a follower that is slow, or has no token, is no cause"
+        metrics = member.get("/metrics")
+        assert b'"host_overdue"' in metrics and b'"host_silent"' not in metrics, "the alert waits for 15 minutes"
         visit(heights[1])
         await_cause(member, "follower_failing", "mail at 127.0.0.1 keeps asking")
         visit(member.status()["final_height"])

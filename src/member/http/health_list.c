@@ -140,7 +140,9 @@ void health_list_handle(struct request *request) {
 
 static void health_list_put_causes(struct text *text, const json_t *list, json_t *seen) {
     for (size_t i = 0; i < json_array_size(list); i++) {
-        const char *cause = reply_text(json_array_get(list, i), "cause", "");
+        const json_t *one = json_array_get(list, i);
+        const char *cause = reply_text(one, "cause", "");
+        if (health_level_of(one) == HEALTH_OK) continue;
         if (json_object_get(seen, cause) == NULL) text_format(text, "credimus_cause{cause=\"%s\"} 1\n", cause);
         MUST(json_object_set_new(seen, cause, json_true()));
     }

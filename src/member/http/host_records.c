@@ -180,6 +180,7 @@ struct host_health {
     char trouble[FOLLOWER_TROUBLE_BYTES + 64];
 };
 
+/* Alerts go by host_silent and follower_failing, which have other times (http/followers.c). So these causes have their own names. */
 static struct host_health host_row_judge(struct http *http, const struct host_row *row) {
     struct host_health health = {.state = "trouble"};
     const struct host_record *record = host_records_find(http, &row->token->hash);
@@ -191,7 +192,7 @@ static struct host_health host_row_judge(struct http *http, const struct host_ro
         (void)snprintf(health.trouble, sizeof health.trouble, "says: %s", says);
     } else if (silent_us > HOST_SILENT_US) {
         health.state = "silent";
-        health.cause = "host_silent";
+        health.cause = "host_overdue";
         (void)snprintf(health.trouble, sizeof health.trouble, "has not asked for the list for %" PRIu64 " minutes%s",
                        silent_us / 60000000,
                        token_state_at(row->token, http_now(http).wall_us) == TOKEN_EXPIRED ? "; its token has expired"
@@ -202,7 +203,7 @@ static struct host_health host_row_judge(struct http *http, const struct host_ro
         (void)snprintf(health.trouble, sizeof health.trouble, "%s",
                        "shares its token with another machine; on the copy, run `credimus setup host` with a line");
     } else if (row->visit != NULL && followers_is_stuck(http, row->visit)) {
-        health.cause = "follower_failing";
+        health.cause = "host_stuck";
         (void)snprintf(health.trouble, sizeof health.trouble, "%s",
                        followers_is_ahead(http, row->visit) ? FOLLOWERS_AHEAD : FOLLOWERS_STUCK);
     } else {
