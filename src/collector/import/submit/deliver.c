@@ -15,8 +15,7 @@ enum { TIMEOUT_SECONDS = 300, PAUSE_US = 200000, PAUSES_MAX = 600 };
 static void on_progress(void *context, size_t sent, size_t total) {
     const struct delivery *delivery = context;
     (void)total;
-    delivery->importer->ports->progress(delivery->importer->context, delivery->task, delivery->done + sent,
-                                        delivery->total);
+    importer_progress(delivery->importer, delivery->task, delivery->done + sent, delivery->total);
 }
 
 void deliver_show(struct delivery *delivery, const char *task, size_t total) {
