@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/rules.h"
 #include "machine/topic_reads.h"
 #include "replica/certificate.h"
 #include "sim/world.h"
@@ -183,7 +184,8 @@ static void look_at_table(struct sim_member *body, const struct checkpoint *cert
     struct writer file = writer_of(room->file, sizeof room->file);
     struct verify_result result;
     enum verify_step step;
-    enum status status = replica_certificate(body->replica, &log, NULL, leaf, &pieces, &file);
+    enum status status = replica_capture_table(body->replica, policy.topic, leaf, &room->capture);
+    if (status == STATUS_OK) status = replica_certificate(body->replica, &log, &room->capture, 0, &pieces, &file);
     if (status == STATUS_OK) {
         size_t at = certificate_entries_offset(writer_slice(&file));
         writer_put(&whole, file.data, at);
@@ -196,6 +198,9 @@ static void look_at_table(struct sim_member *body, const struct checkpoint *cert
     if (status != STATUS_OK)
         sim_violation(sim, "a table's certificate can't be made or verified", "member %u: %s", body->number,
                       status_text(status));
+    else if (sim->genesis.rules >= RULES_DOCKETS && !result.table.is_counted)
+        sim_violation(sim, "a certificate file says something else", "member %u, without a count of cases",
+                      body->number);
 }
 
 /* Samples a varying open question when the newest state is certified. */
