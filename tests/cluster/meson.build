@@ -7,7 +7,7 @@ main_job = ['backup', 'first_steps', 'follow', 'kill', 'report', 'setup', 'net f
 longest = ['days', 'feed_order', 'lab', 'lifts', 'promise', 'public_lists', 'recovery', 'retention', 'rot', 'rounds', 'setup']
 # These wait much for the disk without testing it, so their files are in memory if that has 4 GB free and may hold programs.
 in_memory = ['blocking', 'days', 'deltas', 'feed_order', 'follow_chance', 'follow_obeys', 'follow_own', 'index', 'lifts', 'mistakes',
-  'promise', 'public_lists', 'recovery', 'resolvers', 'retention', 'rounds', 'rule_lists', 'status']
+  'promise', 'public_lists', 'recovery', 'resolvers', 'retention', 'rounds', 'rule_lists', 'sealed', 'status']
 memory_environment = environment({'CREDIMUS': credimus.full_path()})
 if run_command(python, '-c', 'import os; s = os.statvfs("/dev/shm"); ' +
     'assert os.access("/dev/shm", os.W_OK) and s.f_bavail * s.f_frsize > 4e9 and not s.f_flag & os.ST_NOEXEC', check: false).returncode() == 0

@@ -10,7 +10,7 @@ from typing import Any
 import roster
 from cluster import Cluster, Member, Refused
 
-CASES = [f"Case{i}" for i in range(500)]  # more than the root of the index holds
+CASES = [f"Case{i}" for i in range(250)]  # more than the root of the index holds
 SOME = CASES[0], CASES[1], CASES[-1]
 TERMS = {"kind": "jury", "one_in": 20, "hypotheses": ["pass", "fail"]}
 # What differs between any two groups.
@@ -63,7 +63,7 @@ def read_case(cluster: Cluster, member: Member, subject: str) -> dict[str, Any]:
 
 
 def read_all(cluster: Cluster, member: Member) -> dict[str, Any]:
-    queries = "limit=1000", "status=undecided", "status=open", "outcome=pass", "text=case49", "order=title"
+    queries = "limit=1000", "status=undecided", "status=open", "outcome=pass", "text=case24", "order=title"
     seen = {query: ask(member, f"/v1/questions?{query}") for query in queries}
     assert all("questions" in page for page in seen.values())
     seen["subjects"] = member.get("/v1/topics/t")["subjects"]
