@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -161,6 +162,31 @@ def the_bound_is_checked_on_what_was_certified() -> None:
     assert (drawn["left_out"], drawn["jury"]["wrong"]) == (20, 30), drawn
 
 
+def a_successor_names_the_voters_that_it_can() -> None:
+    for member in cluster.members:
+        member.kill()
+    cluster.run("refound", first.directory, "successor")
+    cluster.genesis = os.path.abspath("successor/genesis.json")
+    for member in cluster.members:
+        old = Path(member.directory).rename(f"{member.directory}.old")
+        os.mkdir(member.directory, 0o700)
+        for file in *(old / it for it in ("key", "config.json", "token")), *Path("successor").glob("[fg]*"):
+            shutil.copy(file, member.directory)
+        member.start()
+    cluster.settle()
+    cast(cluster.members, names("c", 10))
+    sealed(470)
+    cluster.wait_until(lambda: first.get("/v1/topics/t/cases?limit=1")["kept_after"] == 0, "the old log is there")
+    save("next.cert", "--after", "360", "--limit", "100", "--ballots")
+    table = report("verify", "next.cert")
+    assert [one["jurors"][5]["name"] for one in table["cases"]] == ["heir"] * 100 and table["caseload"]["missing"] == 7
+    assert "only after position 360" in save("none.cert", "--ballots", expect=1)
+    save("one.cert", "b0")
+    assert [ballot["name"] for ballot in report("verify", "one.cert")["ballots"]] == SIX[:5]
+    exported = cluster.run("export", first.directory, "--topic", "t", "--format", "ballots")
+    assert all(f"\n{case},{name}," in exported for case in ("old0", "a0") for name in ("m0", "place 5"))
+
+
 with Cluster(6, vacant=1, rules=9) as cluster:
     os.chdir(cluster.directory)
     first = cluster.members[0]
@@ -172,3 +198,4 @@ with Cluster(6, vacant=1, rules=9) as cluster:
     ballots_have_the_names_of_their_time()
     one_case_is_cut_out()
     the_bound_is_checked_on_what_was_certified()
+    a_successor_names_the_voters_that_it_can()

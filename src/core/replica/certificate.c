@@ -264,8 +264,7 @@ static void certificate_add_jurors(struct replica *replica, const struct record_
     struct roll_seal seal;
     struct roster roster;
     if (verdict->verdict_height > replica_certified_roster(replica)->height ||
-        roll_seal_of(verdict, &seal) != STATUS_OK ||
-        replica_roster_of_height(replica, verdict->verdict_height, &roster) != STATUS_OK)
+        roll_seal_of(verdict, &seal) != STATUS_OK || replica_jurors(replica, verdict, &roster) != STATUS_OK)
         return;
     writer_put_text(&line, "jurors ");
     roll_put_jurors(&line, &roster, &seal.guilty);

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "replica/state.h"
+#include "wire/roll_call.h"
 
 /* Interval between requests for a missing handover. */
 #define HANDOVER_US UINT64_C(1000000)
@@ -157,7 +158,19 @@ enum status replica_roster_at(struct replica *r, uint64_t epoch, struct roster *
     return roster_read(r->handover.roster, ret_roster);
 }
 
-enum status replica_roster_of_height(struct replica *r, uint64_t height, struct roster *ret_roster) {
+static bool handover_is_sealed_by(const struct roster *roster, const struct roll_seal *seal) {
+    uint8_t text[ROLL_JURORS_BYTES_MAX];
+    struct writer jurors = writer_of(text, sizeof text);
+    struct hash hash;
+    roll_put_jurors(&jurors, roster, &seal->guilty);
+    sha256_of(writer_slice(&jurors), &hash);
+    return hash_equal(&hash, &seal->jurors);
+}
+
+enum status replica_jurors(struct replica *r, const struct record_belief *verdict, struct roster *ret_roster) {
+    const uint64_t height = verdict->verdict_height;
+    struct roll_seal seal;
+    const bool has_seal = roll_seal_of(verdict, &seal) == STATUS_OK;
     uint64_t epoch = 0;
     *ret_roster = *machine_roster(replica_machine(r));
     if (height > ret_roster->height) return STATUS_OK;
@@ -169,7 +182,8 @@ enum status replica_roster_of_height(struct replica *r, uint64_t height, struct 
         *(r->handover.checkpoint.height < height ? &epoch : &later) = middle;
     }
     TRY(replica_roster_at(r, epoch, ret_roster));
-    return height > ret_roster->height ? STATUS_OK : STATUS_NOT_FOUND;
+    return height > ret_roster->height || (has_seal && handover_is_sealed_by(ret_roster, &seal)) ? STATUS_OK
+                                                                                                 : STATUS_NOT_FOUND;
 }
 
 enum status replica_roster_before(struct replica *r, struct roster *ret_roster) {

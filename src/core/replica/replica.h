@@ -297,9 +297,10 @@ const struct roster *replica_certified_roster(const struct replica *replica);
 /* The handover of an epoch that ended (wire/handover.h), valid until the next call; STATUS_NOT_FOUND until enough members have
  * signed it. */
 enum status replica_handover(struct replica *replica, uint64_t epoch, struct slice *ret_bytes) MUST_USE;
-/* The members of an executed height. It may read the ledger. STATUS_NOT_FOUND for a predecessor's, or while a handover is missing.
- * `ret_roster` is undefined on failure. */
-enum status replica_roster_of_height(struct replica *replica, uint64_t height, struct roster *ret_roster) MUST_USE;
+/* The members as a case was sealed. It may read the ledger, but is done with `verdict` by then. STATUS_NOT_FOUND while a handover is
+ * missing, or for a predecessor's unless they are the founders. `ret_roster` is undefined on failure. */
+enum status replica_jurors(struct replica *replica, const struct record_belief *verdict,
+                           struct roster *ret_roster) MUST_USE;
 /* Member records at the certified height, by number. After a restart with an old certificate they may belong to
  * another height, so check them against the members root in the state record. */
 const struct machine_member *replica_certified_standing(const struct replica *replica);

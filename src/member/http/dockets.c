@@ -68,6 +68,12 @@ static void dockets_refuse(struct request *request, enum status why) {
         (void)refusal_say(
             &refusal, STATUS_CONFLICT,
             "only ballots from rules 10 on are certified, and these cases were sealed earlier; `credimus export --format ballots` has this member's word on them");
+    else if (why == STATUS_MISSING)
+        (void)refusal_say(
+            &refusal, STATUS_NOT_FOUND,
+            "this member can name the voters only after position %" PRIu64
+            ", since the group was refounded or it is still catching up; ask for those cases, or for a table without ballots",
+            request->docket.at.number);
     else if (why == STATUS_CONFLICT)
         (void)refusal_say(&refusal, why,
                           "this position is of another jury, or beyond the %" PRIu64 " cases that are certified here",
@@ -144,14 +150,26 @@ static void dockets_put_row(struct text *text, const struct record_belief *verdi
     text_put(text, line, writer.bytes);
 }
 
-/* Also moves the roster back to the case's epoch, or leaves it without members. Looking for it reads the ledger too. */
+/* Today's members, without those who came after the verdict. */
+static void dockets_keep_holders(const struct machine *machine, const struct record_belief *verdict,
+                                 struct roster *ret_roster) {
+    struct machine_topic topic;
+    const bool has_topic = machine_find_topic(machine, verdict->topic, &topic) == STATUS_OK;
+    *ret_roster = *machine_roster(machine);
+    for (uint32_t m = 0; m < ret_roster->members; m++)
+        if (!has_topic || machine_juror(machine, verdict->topic, m)->since_height > verdict->verdict_height)
+            (void)member_set_add(&ret_roster->absent, m);
+}
+
+/* Also moves the roster back to the case's epoch, as far as that is known. Looking for it reads the ledger too. */
 static enum status dockets_read_with_roster(struct http *http, uint64_t leaf, struct roster *roster,
                                             struct docket_case *ret_case) {
     TRY(docket_read(&http_index(http)->source, leaf, ret_case));
     if (ret_case->verdict.verdict_height > roster->height) return STATUS_OK;
-    if (replica_roster_of_height(http_replica(http), ret_case->verdict.verdict_height, roster) != STATUS_OK)
-        memset(roster, 0, sizeof *roster);
-    return docket_read(&http_index(http)->source, leaf, ret_case);
+    const enum status status = replica_jurors(http_replica(http), &ret_case->verdict, roster);
+    TRY(docket_read(&http_index(http)->source, leaf, ret_case));
+    if (status != STATUS_OK) dockets_keep_holders(http_machine(http), &ret_case->verdict, roster);
+    return STATUS_OK;
 }
 
 static void dockets_end_jurors(struct docket_run *run) {
@@ -175,7 +193,7 @@ static enum status dockets_put_call(struct docket_run *run, const struct roster 
     roll_put_ballots(&ballots, &one->entry);
     text_format(&run->calls, "ballots %.*s\n", (int)ballots.bytes, (const char *)text);
     run->called = seal.before;
-    return hash_equal(&seal.jurors, &run->jurors_hash) ? STATUS_OK : STATUS_UNAVAILABLE;
+    return hash_equal(&seal.jurors, &run->jurors_hash) ? STATUS_OK : STATUS_MISSING;
 }
 
 static void dockets_put_object(struct docket_run *run, const struct roster *roster, const struct docket_case *one) {
