@@ -107,14 +107,15 @@ static void odds_view_stretch(const json_t *stretch) {
     if (reply_whole(check, "wrong") < 2) return;
     (void)printf("\nThe worst stretch at 1 in %lld has %lld wrong of %lld: %s\n", reply_whole(check, "odds"),
                  reply_whole(check, "wrong"), reply_whole(check, "cases"),
-                 odds_view_finds(stretch, "broken") ? "TOO MANY FOR CHANCE, so the cases or the models changed"
-                                                    : "some such run is to be expected");
+                 odds_view_finds(stretch, "broken")
+                     ? "TOO MANY FOR CHANCE. Something drifted, or hard cases were sealed together"
+                     : "some such run is to be expected");
     odds_view_end("from", json_object_get(stretch, "first"));
     odds_view_end("to", json_object_get(stretch, "last"));
 }
 
 static void odds_view_checks(const json_t *judges, const json_t *rows) {
-    bool has_bad_member = false, is_unclear = false, is_broken = false;
+    bool has_bad_member = false, is_unclear = false, is_unlucky = false, is_broken = false;
     if (json_array_size(judges) == 0)
         (void)puts("To check the members too, save tables with --ballots.");
     else
@@ -126,6 +127,7 @@ static void odds_view_checks(const json_t *judges, const json_t *rows) {
         odds_view_share(json_array_get(judges, j), "right");
         has_bad_member |= odds_view_check(json_array_get(judges, j));
         is_unclear |= odds_view_finds(json_array_get(judges, j), "unclear");
+        is_unlucky |= odds_view_finds(json_array_get(judges, j), "within chance");
     }
     (void)printf("\nThe group's bound\n  %*s   CASES   DECIDED     1 IN    WRONG  ALLOWED\n", ODDS_NAME_COLUMNS, "");
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -141,6 +143,9 @@ static void odds_view_checks(const json_t *judges, const json_t *rows) {
     if (has_bad_member)
         (void)printf(
             "\nBroken odds mean drift, a faulty model or a liar. Ask that member to check its columns and renew its known answers.\n");
+    if (is_broken && is_unlucky)
+        (void)puts(
+            "\nFor a member, chance includes bad luck with its known answers. That lasts until it renews them.");
     if (is_broken)
         (void)printf(
             "\nThe bound did not hold in these rows, unless these answers were picked for being hard. Don't rely on it until the members' odds are kept.\n");

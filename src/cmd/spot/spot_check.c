@@ -277,7 +277,7 @@ static enum status spot_load_answers(struct spot_job *job) {
     checked_begin(importer, job->predictions.hypotheses, &job->votes, job->draw, &job->checked);
     if (job->sheet.count > 0) TRY(checked_take_sheet(&job->checked, &job->sheet, job->sample.name));
     if (place == NULL) return STATUS_OK;
-    TRY(input_load(importer, place, &answers));
+    TRY(checked_load_answers(importer, place, &answers));
     const enum status status = checked_take_file(&job->checked, &answers, &job->predictions.rules_met);
     input_free(&answers);
     return status == STATUS_OK ? input_check_rules(importer, job->predictions.rules_met) : status;

@@ -1,5 +1,4 @@
 /* A table of verdicts does not say what it promises, or why it has so few. These are a spot check's reports, as --json prints them. */
-#include <stdarg.h>
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -8,21 +7,11 @@
 #include "cmd/typo.h"
 #include "conformal/lottery.h"
 #include "fit/odds_trial.h"
+#include "import/jury/known.h"
 #include "text/shown.h"
 
 /* Cases that a warning names. --json lists all. */
 enum { SPOT_NAMED_MAX = 3 };
-
-static void spot_say(json_t *sentences, const char *format, ...) __attribute__((format(printf, 2, 3)));
-static void spot_say(json_t *sentences, const char *format, ...) {
-    char sentence[IMPORT_SENTENCE_BYTES];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(sentence, sizeof sentence, format, arguments);
-    va_end(arguments);
-    shown_clean(sentence);
-    MUST(json_array_append_new(sentences, json_string(sentence)));
-}
 
 /* Answers. */
 
@@ -52,10 +41,11 @@ static uint32_t spot_warn_of_lacking(struct spot_job *job, bool are_strangers) {
     json_t *subjects = spot_list_lacking(job, are_strangers, &names);
     const uint32_t count = (uint32_t)json_array_size(subjects);
     if (count > 0)
-        spot_say(job->warnings, "%u of %u answers %s %s: %.*s%s. Whatever the members say there counts as a mistake",
-                 count, job->draw->stamp.size, count == 1 ? "is" : "are",
-                 are_strangers ? "none of the members' classes" : "blank", (int)names.bytes, names.data,
-                 count > SPOT_NAMED_MAX ? " and more" : "");
+        known_warn(job->warnings,
+                   "%u of %u answers %s %s: %.*s%s. Whatever the members say there counts as a mistake", count,
+                   job->draw->stamp.size, count == 1 ? "is" : "are",
+                   are_strangers ? "none of the members' classes" : "blank", (int)names.bytes, names.data,
+                   count > SPOT_NAMED_MAX ? " and more" : "");
     text_free(&names);
     json_decref(subjects);
     return count;
@@ -74,7 +64,7 @@ static void spot_warn_of_lone_cases(struct spot_job *job) {
     if (job->draw->stamp.witnesses > 1 || job->votes.members_count == 1) return;
     for (size_t at = 0; at < job->votes.rows; at++) lone += job->draw->ballots[at] == 1;
     if (lone > 0)
-        spot_say(
+        known_warn(
             job->warnings,
             "cases that only one member names: %zu. The bound counts them too, unless you draw with --witnesses 2. Check that all files have the same ids",
             lone);
@@ -89,7 +79,7 @@ static void spot_warn_of_stray_classes(struct spot_job *job) {
             voters += memchr(votes->members[m].answers, (int)c, votes->rows) != NULL;
         if (2 * voters > votes->members_count || (voters > 1 && voters >= job->draw->stamp.witnesses)) continue;
         named++;
-        spot_say(
+        known_warn(
             job->warnings,
             "%u of %u members ever answer \"%s\". If it is never true, --by-class decides nothing: draw with the real classes as --hypotheses, and --map WORD=skip",
             voters, votes->members_count, job->classes[c]);
@@ -102,14 +92,15 @@ static json_t *spot_report_begin(struct spot_job *job) {
     char stamp[CREDIMUS_STAMP_SIZE];
     credimus_stamp_write(&draw->stamp, stamp);
     if (left_out > 0)
-        spot_say(job->warnings,
-                 "subjects that are left out, since fewer than %u members name them (--witnesses): %zu",
-                 draw->stamp.witnesses, left_out);
+        known_warn(job->warnings,
+                   "subjects that are left out, since fewer than %u members name them (--witnesses): %zu",
+                   draw->stamp.witnesses, left_out);
     spot_warn_of_lone_cases(job);
     if (job->terms.is_by_class) spot_warn_of_stray_classes(job);
     if (option_given(job->run.invocation, SPOT_SEED))
-        spot_say(job->warnings,
-                 "--seed is only for repeating a draw. If a member could guess it before voting, the bound is void");
+        known_warn(
+            job->warnings,
+            "--seed is only for repeating a draw. If a member could guess it before voting, the bound is void");
     return json_pack("{s:I, s:I, s:O, s:i, s:s, s:s, s:O}", "cases", (json_int_t)draw->cases, "left_out",
                      (json_int_t)left_out, "classes", job->predictions.hypotheses, "witnesses",
                      (int)draw->stamp.witnesses, "seed", draw->stamp.seed, "draw", stamp, "warnings", job->warnings);
@@ -154,10 +145,10 @@ json_t *spot_report_draw(struct spot_job *job) {
     const uint32_t confidence = job->terms.confidence > 0 ? job->terms.confidence : 95;
     json_t *report = spot_report_begin(job);
     if (slice_equal(lottery_subject(&job->votes, 0), slice_of_text("row 1")))
-        spot_say(job->warnings,
-                 "\"row 1\" is the first case. Under a heading, a spreadsheet shows that as its row 2");
+        known_warn(job->warnings,
+                   "\"row 1\" is the first case. Under a heading, a spreadsheet shows that as its row 2");
     if (job->terms.is_by_class)
-        spot_say(
+        known_warn(
             job->warnings,
             "by class, 1 in %u takes about %u drawn cases of the rarest class, and several times that to decide much",
             job->terms.one_in, 2 * job->terms.one_in);
@@ -179,7 +170,7 @@ static void spot_suggest_odds(const struct spot_job *job, size_t unchecked, json
         for (size_t at = 0; at < job->votes.rows && one_in < job->terms.one_in; at++)
             decided += job->verdicts.odds[at] >= one_in;
         if (decided <= job->report.rows[CREDIMUS_SPOT_DECIDED] + unchecked / 10) continue;
-        spot_say(reasons, "--one-in %u would decide %.0f %%.", one_in, 100.0 * (double)decided / (double)unchecked);
+        known_warn(reasons, "--one-in %u would decide %.0f %%.", one_in, 100.0 * (double)decided / (double)unchecked);
         return;
     }
 }
@@ -194,24 +185,24 @@ static json_t *spot_find_reasons(const struct spot_job *job) {
     uint32_t lacking = 0;
     if (unsure + unbacked <= report->rows[CREDIMUS_SPOT_DECIDED]) return reasons;
     if (unbacked > unsure / 3)
-        spot_say(reasons, "In %u cases, no one class leads with the votes of %u or more members (--witnesses).",
-                 unbacked, job->draw->stamp.witnesses);
+        known_warn(reasons, "In %u cases, no one class leads with the votes of %u or more members (--witnesses).",
+                   unbacked, job->draw->stamp.witnesses);
     if (unsure <= unbacked / 3) return reasons;
     for (uint32_t i = 0; i < size; i++) lacking += job->checked.truths[i] < 0;
     if (2 * one_in * lacking >= size)
-        spot_say(reasons,
-                 "Blank and unknown answers are %.0f %% of the sample, and use up the mistakes that are allowed.",
-                 100.0 * lacking / size);
+        known_warn(reasons,
+                   "Blank and unknown answers are %.0f %% of the sample, and use up the mistakes that are allowed.",
+                   100.0 * lacking / size);
     if (job->terms.is_by_class && report->rarest_tested + 1 < one_in)
-        spot_say(reasons, "The sample's second half has %u of class \"%s\", and it takes %u to rule a class out.",
-                 report->rarest_tested, job->classes[report->rarest], job->terms.one_in - 1);
+        known_warn(reasons, "The sample's second half has %u of class \"%s\", and it takes %u to rule a class out.",
+                   report->rarest_tested, job->classes[report->rarest], job->terms.one_in - 1);
     else
-        spot_say(
+        known_warn(
             reasons,
             "The members together missed %u of the %u cases in the sample's second half, also some of which they were sure.",
             report->mistakes, report->tested);
     if (credimus_spot_reach(job->draw->cases, size, job->terms.confidence) < 3 * one_in)
-        spot_say(reasons, "The sample is small for these odds. Draw more from the next batch.");
+        known_warn(reasons, "The sample is small for these odds. Draw more from the next batch.");
     spot_suggest_odds(job, job->draw->cases - size, reasons);
     return reasons;
 }
@@ -246,24 +237,40 @@ static int spot_compare_rows(const void *a, const void *b) {
     return (*(const uint32_t *)a > *(const uint32_t *)b) - (*(const uint32_t *)a < *(const uint32_t *)b);
 }
 
-/* The certified verdicts owe nothing to the sample, so all of it that is filled in tests them, against their weakest bound. */
-static json_t *spot_judge_jury(const struct spot_job *job) {
+/* Counts the checked cases that were sealed with these odds, also into `all`. Returns the jury's next higher odds, or 0. */
+static uint32_t spot_score_jury(const struct spot_job *job, uint32_t one_in, struct odds_trial *trial,
+                                struct odds_score *all) {
     const struct review *review = &job->minutes.review;
-    struct odds_score score = {0};
-    uint32_t one_in = ONE_IN_MAX;
+    uint32_t next = 0;
     for (const struct review_case *one = review->cases; one < review->cases + review->count; one++) {
+        if (one->one_in > one_in && (next == 0 || one->one_in < next)) next = one->one_in;
+        if (one->one_in != one_in) continue;
         const uint32_t row = (uint32_t)one->at, *drawn = bsearch(&row, job->draw->sample, job->draw->stamp.size,
                                                                  sizeof row, spot_compare_rows);
         if (drawn == NULL) continue;
-        const size_t i = (size_t)(drawn - job->draw->sample);
-        if (job->checked.truths[i] < 0 && job->checked.strangers[i] == NULL) continue;
-        odds_count_case(&score, one->outcome >= 0, one->outcome == job->checked.truths[i]);
-        if (one->one_in < one_in) one_in = one->one_in;
+        const int8_t truth = job->checked.truths[drawn - job->draw->sample];
+        if (truth < 0 && job->checked.strangers[drawn - job->draw->sample] == NULL) continue;
+        odds_count_case(all, one->outcome >= 0, one->outcome == truth);
+        odds_count_case(&trial->of[ODDS_ALL], one->outcome >= 0, one->outcome == truth);
+        if (truth >= 0) odds_count_case(&trial->of[(uint8_t)truth], one->outcome >= 0, one->outcome == truth);
     }
-    const struct review_claim claim = {one_in, score.cases, score.wrong, .truth = ODDS_ALL};
-    return json_pack("{s:i, s:i, s:i, s:i, s:s}", "cases", (int)score.cases, "decided", (int)score.decided, "wrong",
-                     (int)score.wrong, "one_in", (int)one_in, "finding",
-                     review_finding_name(review_verdicts(claim, 1).finding));
+    return next;
+}
+
+/* The certified verdicts owe nothing to the sample, so all of it that is filled in tests them. As in `fit`, each answers to the
+ * bound of its time and class, and the one that fares worst is named. */
+static json_t *spot_judge_jury(const struct spot_job *job) {
+    const uint32_t classes = job->minutes.is_by_class ? job->predictions.lineup.classes : 0;
+    struct review_claim worst = {.odds = job->minutes.review.cases[0].one_in, .truth = ODDS_ALL};
+    struct odds_score all = {0};
+    for (uint32_t one_in = ONE_IN_MIN, next; one_in > 0; one_in = next) {
+        struct odds_trial trial = {.is_exhaustive = false};
+        next = spot_score_jury(job, one_in, &trial, &all);
+        review_keep_worse(review_jury(&trial, one_in, classes), &worst);
+    }
+    return json_pack("{s:i, s:i, s:i, s:i, s:s, s:O*}", "cases", (int)all.cases, "decided", (int)all.decided, "wrong",
+                     (int)all.wrong, "one_in", (int)worst.odds, "finding", review_finding_name(worst.finding),
+                     "class", json_array_get(job->predictions.hypotheses, worst.truth));
 }
 
 json_t *spot_report_verdicts(struct spot_job *job) {

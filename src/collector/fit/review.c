@@ -18,7 +18,7 @@ const char *review_finding_name(enum review_finding finding) {
     return names[finding];
 }
 
-static void review_keep_worse(struct review_claim claim, struct review_claim *worst) {
+void review_keep_worse(struct review_claim claim, struct review_claim *worst) {
     if (claim.cases == 0 || claim.finding < worst->finding) return;
     const bool is_nearer = worst->cases == 0 || (double)claim.wrong * claim.odds / claim.cases >
                                                     (double)worst->wrong * worst->odds / worst->cases;
@@ -77,8 +77,8 @@ bool review_score(const struct review *review, const struct lineup *lineup, uint
     return is_one_jury;
 }
 
-/* The binomial's exact tail. Bad luck with the known answers is no excuse here: it lasts as long as they do. */
-struct review_claim review_verdicts(struct review_claim claim, uint32_t tries) {
+/* The binomial's exact tail, for one of so many claims. Bad luck with the known answers is no excuse here: it lasts as long as they do. */
+static struct review_claim review_verdicts(struct review_claim claim, uint32_t tries) {
     const double cases = claim.cases, wrong = claim.wrong, rate = 1.0 / claim.odds;
     double term = 1, tail = 1;
     if (review_is_met(claim)) return claim;
@@ -131,7 +131,7 @@ struct review_stretch review_worst_stretch(const struct review *review, const st
 
 struct review_tally {
     uint32_t cases[ODDS_ALL + 1], wrong[ODDS_ALL + 1][ODDS_RUNGS];
-    uint32_t highest; /* of its odds; it has at least that many known answers, less one */
+    uint32_t highest[HYPOTHESES_MAX]; /* of its odds, by its answer */
 };
 
 /* A row without its ballot counts too: a slow member's are there only where they were needed, in the hard cases. */
@@ -158,7 +158,7 @@ static void review_count_judge(const struct review *review, const struct lineup 
         const struct review_case *one = &review->cases[i];
         const uint32_t odds = its->answers[one->at] >= 0 ? its->odds[one->at] : 0;
         const int8_t truth = lineup->truths[one->at];
-        if (odds > tally->highest) tally->highest = odds;
+        if (odds > 0 && odds > tally->highest[its->answers[one->at]]) tally->highest[its->answers[one->at]] = odds;
         if (truth < 0 || !one->has_ballots || !review_is_juror(review, lineup, judge, one)) continue;
         tally->cases[truth]++;
         tally->cases[ODDS_ALL]++;
@@ -182,6 +182,14 @@ static double review_most_cases(const struct review *review, const struct lineup
     return fmax(answers, begun * rows / fmax(1, (double)review->count));
 }
 
+/* It has at least so many known answers, less one. By class, only its odds against a class tell of that one, which may be rare. */
+static uint32_t review_least_known(const struct review_tally *tally, uint32_t truth) {
+    uint32_t highest = 0;
+    for (uint32_t answer = 0; answer < HYPOTHESES_MAX; answer++)
+        if (answer != truth && tally->highest[answer] > highest) highest = tally->highest[answer];
+    return highest;
+}
+
 /* Odds hold on average over the draw of known answers. If they rest on the r surest mistakes, an honest judge's own rate is
  * about gamma with shape r, and so its count is negative binomial. The surprise is the exponent of Chernoff's bound for that. */
 static double review_surprise(struct review_claim claim, double unseen, uint32_t highest) {
@@ -192,19 +200,23 @@ static double review_surprise(struct review_claim claim, double unseen, uint32_t
 
 struct review_claim review_judge(const struct review *review, const struct lineup *lineup, uint32_t judge,
                                  bool is_by_class) {
-    struct review_tally tally = {.highest = 0};
+    struct review_tally tally = {.cases = {0}};
     struct review_claim worst = {.odds = odds_ladder(0), .truth = ODDS_ALL};
     review_count_judge(review, lineup, judge, &tally);
     const double unseen = fmax(0, review_most_cases(review, lineup, judge) - tally.cases[ODDS_ALL]);
-    for (uint32_t truth = is_by_class ? 0 : ODDS_ALL; truth <= ODDS_ALL; truth++)
+    uint32_t fewest = review_least_known(&tally, ODDS_ALL);
+    for (uint32_t truth = is_by_class ? 0 : ODDS_ALL; truth <= ODDS_ALL; truth++) {
+        const uint32_t known = truth < ODDS_ALL ? review_least_known(&tally, truth) : fewest;
+        if (tally.wrong[truth][0] > 0 && known < fewest) fewest = known;
         for (uint32_t rung = 0; rung < ODDS_RUNGS; rung++) {
             struct review_claim claim = {odds_ladder(rung), tally.cases[truth], tally.wrong[truth][rung],
                                          .truth = truth};
-            claim.surprise = review_surprise(claim, 0, tally.highest);
+            claim.surprise = review_surprise(claim, 0, known);
             if (!review_is_met(claim))
                 claim.finding = claim.surprise > REVIEW_BLAME_NATS ? REVIEW_UNCLEAR : REVIEW_CHANCE;
-            if (review_surprise(claim, unseen, tally.highest) > REVIEW_BLAME_NATS) claim.finding = REVIEW_BROKEN;
+            if (review_surprise(claim, unseen, known) > REVIEW_BLAME_NATS) claim.finding = REVIEW_BROKEN;
             review_keep_worse(claim, &worst);
         }
+    }
     return worst;
 }

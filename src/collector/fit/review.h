@@ -49,8 +49,8 @@ struct review_claim {
     enum review_finding finding;
 };
 
-/* Judges a claim about verdicts, as one of so many that are tried. */
-struct review_claim review_verdicts(struct review_claim claim, uint32_t tries);
+/* A claim without cases is never the worse. */
+void review_keep_worse(struct review_claim claim, struct review_claim *worst);
 /* The claim that fares worst: for the jury's verdicts, by so many classes or 0; or among a judge's odds. */
 struct review_claim review_jury(const struct odds_trial *trial, uint32_t one_in, uint32_t classes);
 struct review_claim review_judge(const struct review *review, const struct lineup *lineup, uint32_t judge,

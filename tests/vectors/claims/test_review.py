@@ -33,17 +33,18 @@ class Case(NamedTuple):
     votes: str = "0000"
     outcome: str = "0"
     jurors: str = JURORS
+    odds: int = 300
+    one_in: int = 20
 
     def ballots(self) -> list[list[int]]:
-        return [[place, int(vote), 300] for place, vote in enumerate(self.votes) if vote != " "]
+        return [[place, int(vote), self.odds] for place, vote in enumerate(self.votes) if vote != " "]
 
     def text(self) -> str:
         return " ".join(":".join(map(str, it)) for it in self.ballots())
 
     def row(self, subject: str) -> str:
-        return "\t".join(
-            map(str, [subject, self.outcome, 200 * (self.outcome != "-"), len(self.ballots()), 4, 20, dockets.SECONDS])
-        )
+        numbers = 200 * (self.outcome != "-"), len(self.ballots()), 4, self.one_in, dockets.SECONDS
+        return "\t".join(map(str, [subject, self.outcome, *numbers]))
 
 
 RIGHT, WRONG = Case(), Case("0111", "1")
@@ -61,6 +62,7 @@ def save(
     *,
     pending: int = 0,
     plain: bool = False,
+    by_class: bool = False,
     topic: str = "fraud",
     subjects: int = 10**6,
     signers: type[topics.Group] = topics.Group,
@@ -73,7 +75,7 @@ def save(
     fields = {
         "subject": rows[-1].split()[0], "topic": topic, "top": int(last.outcome), "odds": 200, "number": len(rows),
         "items": len(last.ballots()), "decided": 1, "before": dockets.hashes(rows)[-2], "ballots": last.ballots(),
-        "later": [running[-2], sha256(last.jurors.encode()), []],
+        "later": [running[-2], sha256(last.jurors.encode()), []], "by_class": int(by_class),
     }  # fmt: skip
     group = signers({}, logged=array(dockets.CASE, fields))
     terms = [dockets.CLASSES, 0, topics.DAY_US, 1, group.logged[20], [0, []]]
@@ -96,8 +98,18 @@ def run(*arguments: str, expect: int = 0, genesis: str = "genesis.json") -> str:
     return done.stdout or done.stderr
 
 
-def fit(*files: str, expect: int = 0) -> dict[str, Any]:
-    return json.loads(run("fit", *files, "--answers", "truth.csv", "--json", expect=expect))
+def fit(*files: str, expect: int = 0, answers: str = "truth.csv") -> dict[str, Any]:
+    return json.loads(run("fit", *files, "--answers", answers, "--json", expect=expect))
+
+
+def answers_with(word: str, count: int) -> str:
+    """The first cases have this answer instead."""
+    Path("other.csv").write_text(Path("truth.csv").read_text().replace("legit", word, count))
+    return "other.csv"
+
+
+def spot_check(file: str, size: int, answers: str = "truth.csv", output: str = "day.csv") -> dict[str, Any]:
+    return json.loads(run("spot-check", file, "--draw", str(size), "--answers", answers, "-o", output, "--json"))
 
 
 def findings(report: dict[str, Any]) -> list[str]:
@@ -177,7 +189,7 @@ class Review(unittest.TestCase):
                 self.assertIn(words, run(*command, good, file, expect=1))
             self.assertIn("another group", run(*command, good, genesis="strangers.json", expect=1))
             self.assertIn("--genesis", run(*command, good, genesis="", expect=2))
-            run(*command, save(other, 90), expect=1)
+            self.assertIn("no cases", run(*command, save(other, 90), expect=1))
         self.assertIn("--ballots", run(*command, save(other, plain=True), expect=1))
 
     def test_a_spot_check_gives_a_proven_liar_no_weight(self) -> None:
@@ -195,6 +207,37 @@ class Review(unittest.TestCase):
             self.assertEqual(
                 report["jury"], {"cases": 100, "decided": 100, "wrong": wrong, "one_in": 20, "finding": "broken"}
             )
+
+    def test_a_spot_check_holds_each_verdict_to_its_own_bound(self) -> None:
+        jury = spot_check(save([RIGHT] * 400, by_class=True), 400, answers_with("fraud", 15))["jury"]
+        self.assertEqual([jury.get(it) for it in ("wrong", "finding", "class")], [15, "broken", "fraud"])
+        jury = spot_check(save([Case(one_in=200)] * 300 + [RIGHT] * 100), 400, "other.csv")["jury"]
+        self.assertEqual([jury[it] for it in ("cases", "finding", "one_in")], [400, "broken", 200])
+
+    def test_only_checked_cases_are_answers(self) -> None:
+        file = save([RIGHT] * 1000)
+        self.assertGreater(spot_check(file, 200)["decided"], 0)
+        table = Path("day.csv").read_text().replace("checked,legit", "checked,fraud", 40)
+        for text in table, "\ufeff" + table.replace(",", ";").replace("\n", "\r\n"):
+            Path("day.csv").write_bytes(text.encode())
+            (row,) = fit(file, answers="day.csv", expect=1)["odds"]
+            self.assertEqual([row["cases"], row["wrong"], row["check"]["finding"]], [200, 40, "broken"])
+        self.assertEqual(spot_check(file, 1000, "day.csv", "again.csv")["jury"]["cases"], 200)
+        Path("model.csv").write_text("id,legit,fraud\n" + "".join(f"c{i},0.9,0.1\n" for i in range(1000)))
+        self.assertIn("and 200 cases", run("fit", "model.csv", "--answers", "day.csv", "--one-in", "5", genesis=""))
+        Path("day.csv").write_text(table.replace("\n", ",legit\n").replace("ballots,legit", "ballots,truth"))
+        self.assertEqual(fit(file, answers="day.csv")["shared"], 1000)
+
+    def test_a_misspelt_answer_is_named(self) -> None:
+        report = fit(save([RIGHT] * 100), answers=answers_with("legti", 30), expect=1)
+        self.assertIn('"legti" is not a class', str(report["warnings"]))
+
+    def test_luck_with_a_rare_class_blames_no_member(self) -> None:
+        """With 49 known frauds, 1 honest member in 20 misses three times as many as its odds of 50 say."""
+        for missed, finding in (60, "within chance"), (600, "broken"):
+            cases = [Case(outcome="-", odds=50)] * missed + [Case("1111", "1", odds=5000)] * (1000 - missed)
+            report = fit(save(cases, by_class=True), answers=answers_with("fraud", 1000), expect=missed > 60)
+            self.assertEqual(findings(report), [finding] * 4 + ["kept"])
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@
 #include "reader/table/sheet.h"
 #include "text/array.h"
 #include "text/scan.h"
+#include "text/stream.h"
 
 enum { SAMPLE_SUBJECT, SAMPLE_TRUTH, SAMPLE_DRAW, SAMPLE_COLUMNS };
 static const struct sheet_column sample_columns[SAMPLE_COLUMNS] = {{{"subject"}}, {{"truth"}}, {{"draw"}}};
@@ -116,6 +117,56 @@ bool sample_has_answers(char *text, size_t bytes) {
 }
 
 /* The answers. */
+
+/* Writes the checked cases of a spot check's table as plain answers, each on its old line, and counts them. There are none in any other
+ * file, or in one to which the truth was added. */
+static enum status checked_copy_table(char *text, size_t bytes, FILE *out, size_t *count, struct blame *ret_blame) {
+    enum { SUBJECT, OUTCOME, STATUS, TRUTH, COLUMNS };
+    static const struct sheet_column columns[COLUMNS] = {{{"subject"}}, {{"outcome"}}, {{"status"}}, {{"truth"}}};
+    struct sheet sheet;
+    struct sheet_row row;
+    enum status status;
+    TRY(sheet_open(text, bytes, columns, COLUMNS, &sheet, ret_blame));
+    if (memchr(sheet.has, false, TRUTH) != NULL || sheet.has[TRUTH]) return STATUS_OK;
+    (void)fputs("subject,truth", out);
+    for (uint64_t line = 1; (status = sheet_next(&sheet, &row, ret_blame)) == STATUS_OK;) {
+        if (!slice_equal(row.fields[STATUS], slice_of_text("checked"))) continue;
+        do (void)fputc('\n', out);
+        while (++line < row.line);
+        for (struct slice *cell = row.fields; cell <= &row.fields[OUTCOME]; cell++) {
+            (void)scan_prefix(cell, "'"); /* publish/case_table.h */
+            if (cell > row.fields) (void)fputc(',', out);
+            if (cell->bytes > 0) case_table_put_marked(out, *cell, false);
+        }
+        ++*count;
+    }
+    (void)fputc('\n', out);
+    return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+}
+
+enum status checked_load_answers(struct importer *importer, const char *place, struct input *ret_input) {
+    TRY(input_load(importer, place, ret_input));
+    if (!scan_has(slice_of(ret_input->text, num_min_size(ret_input->bytes, SAMPLE_HEAD_BYTES)), "one_in"))
+        return STATUS_OK;
+    char *copy = malloc(ret_input->bytes), *text = NULL;
+    size_t bytes = 0, count = 0;
+    struct blame blame = {0};
+    CHECK(copy != NULL);
+    FILE *out = stream_open(&text, &bytes);
+    const enum status status =
+        checked_copy_table(memcpy(copy, ret_input->text, ret_input->bytes), ret_input->bytes, out, &count, &blame);
+    MUST(fclose(out));
+    free(copy);
+    if (count > 0) input_free(ret_input);
+    if (count == 0 || status != STATUS_OK) {
+        free(text);
+        return count == 0 ? STATUS_OK : input_refuse(importer, ret_input->name, status, &blame, "");
+    }
+    ret_input->text = text;
+    ret_input->bytes = bytes;
+    importer_note(importer, "%s: a spot check's table, so only its checked cases are answers", ret_input->name);
+    return STATUS_OK;
+}
 
 void checked_begin(struct importer *importer, const json_t *hypotheses, const struct credimus_votes *votes,
                    const struct credimus_draw *draw, struct checked *ret_checked) {

@@ -42,4 +42,7 @@ enum status checked_take_file(struct checked *checked, struct input *input, uint
 /* Also for all zeros. */
 void checked_free(struct checked *checked);
 
+/* As input_load, for any --answers. Of a spot check's table it keeps the checked cases: the rest would grade the models by their own votes. */
+enum status checked_load_answers(struct importer *importer, const char *place, struct input *ret_input) MUST_USE;
+
 #endif

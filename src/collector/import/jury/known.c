@@ -8,7 +8,6 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "codec/utf8.h"
 #include "conformal/doubts.h"
 #include "fit/odds_trial.h"
 #include "text/shown.h"
@@ -20,9 +19,7 @@ void known_warn(json_t *warnings, const char *format, ...) {
     va_start(arguments, format);
     (void)vsnprintf(sentence, sizeof sentence, format, arguments);
     va_end(arguments);
-    if (!utf8_valid(slice_of_text(sentence)))
-        for (char *at = sentence; *at != '\0'; at++)
-            if ((uint8_t)*at > '~') *at = '?';
+    shown_clean(sentence);
     MUST(json_array_append_new(warnings, json_string(sentence)));
 }
 

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "base/num.h"
+#include "import/jury/checked.h"
 #include "import/jury/known.h"
 #include "reader/evidence/vote.h"
 #include "text/array.h"
@@ -171,11 +172,21 @@ enum status minutes_load(struct importer *importer, const struct minutes_files *
     }
     if (minutes_close(minutes, files->warnings, &blame) != STATUS_OK)
         return importer_fail(importer, STATUS_CONFLICT, "%s", blame.text);
+    if (minutes->jury != NULL && minutes->subjects == 0)
+        return importer_fail(importer, STATUS_MISSING,
+                             "there are no cases here; save a table with an earlier --after");
     if (files->answers == NULL) return STATUS_OK;
-    TRY(input_load(importer, files->answers, input));
+    const uint32_t classes = predictions->lineup.classes;
+    TRY(checked_load_answers(importer, files->answers, input));
     if (!has_classes)
         minutes_add_classes(&importer->guide, slice_of(input->text, input->bytes), predictions->hypotheses);
     TRY(predictions_read_answers(importer, input, predictions));
+    for (uint32_t h = classes; minutes->jury != NULL && h < predictions->lineup.classes; h++)
+        if (memchr(predictions->lineup.truths, (int)h, minutes->subjects) != NULL)
+            known_warn(
+                files->warnings,
+                "the answer \"%s\" is not a class of this jury, so every verdict and ballot there counts as wrong. If it is misspelt, correct it",
+                json_string_value(json_array_get(predictions->hypotheses, h)));
     for (size_t at = 0; at < minutes->subjects; at++)
         if (predictions->lineup.truths[at] >= 0) return STATUS_OK;
     return predictions_check_known(importer, predictions, files->answers);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "import/jury/checked.h"
 #include "import/jury/predictions_work.h"
 #include "import/weigh/offline.h"
 #include "reader/evidence/vote.h"
@@ -278,7 +279,7 @@ enum status predictions_load(struct importer *importer, const char *const *place
     CHECK(inputs != NULL && precedents != NULL && count >= 1 && count <= MEMBERS_MAX);
     inputs[0] = *first;
     first->text = NULL;
-    enum status status = answers != NULL ? input_load(importer, answers, &inputs[count]) : STATUS_OK;
+    enum status status = answers != NULL ? checked_load_answers(importer, answers, &inputs[count]) : STATUS_OK;
     if (status == STATUS_OK) status = predictions_read_all(importer, places, count, inputs, precedents, &work);
     importer_progress(importer, NULL, 0, 0);
     account_groups_print(&work.accounts, importer);

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "import/jury/checked.h"
 #include "import/weigh/offline.h"
 #include "text/array.h"
 #include "text/dictionary.h"
@@ -146,7 +147,8 @@ enum status ballots_load(struct importer *importer, const char *const *places, s
     CHECK(inputs != NULL);
     if (first != NULL) inputs[0] = *first;
     for (size_t i = first != NULL; i < all && status == STATUS_OK; i++)
-        status = input_load(importer, i < count ? places[i] : answers, &inputs[i]);
+        status = i < count ? input_load(importer, places[i], &inputs[i])
+                           : checked_load_answers(importer, answers, &inputs[i]);
     if (status == STATUS_OK) status = ballots_read(importer, inputs, all, answers != NULL, ballots);
     for (size_t i = first != NULL; i < all; i++) input_free(&inputs[i]);
     free(inputs);
