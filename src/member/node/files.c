@@ -48,7 +48,8 @@ static void files_find_loss(struct node *node, char trouble[FILE_WATCH_SENTENCE_
         struct stat about;
         enum file_seen *seen = &node->files.seen[row - member_files];
         bool is_watched = (row->traits & FILE_WATCHED) != 0;
-        if (!is_watched && (row->traits & FILE_SECRET) == 0) continue;
+        bool has_remedy = row->remedy != NULL && row->form != FORM_ALLOWED; /* allow lists have their own watch */
+        if (!is_watched && !has_remedy && (row->traits & FILE_SECRET) == 0) continue;
         bool is_there = files_look(node, row->name, &about);
         enum file_seen found = !is_there ? FILE_UNSEEN : about.st_size == 0 ? FILE_SEEN_EMPTY : FILE_SEEN_FILLED;
         if ((row->traits & FILE_WRITTEN) == 0) files_stamp(&stamp, &about);
