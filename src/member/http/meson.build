@@ -14,7 +14,7 @@ page_files = custom_target('page_files', input: page_sources, output: 'page_file
 http_needs = [index_dep, sightings_dep, health_dep, libuv, microhttpd, gnutls]
 http_lib = static_library('http', page_files,
   'access.c', 'submitting.c', 'answer.c', 'arguments.c', 'joining.c', 'cache.c', 'carry.c', 'best.c', 'causes.c', 'certificates.c', 'guard.c', 'head.c',
-  'health_list.c', 'history.c', 'metrics.c', 'origin.c', 'page.c', 'problems.c', 'proofs.c', 'proposals.c',
+  'health_list.c', 'history.c', 'metrics.c', 'origin.c', 'page.c', 'passes.c', 'problems.c', 'proofs.c', 'proposals.c',
   'questions.c', 'reads.c', 'ready.c', 'receipts.c', 'resource.c', 'router.c', 'routes.c',
   'clock.c', 'contents.c', 'handshake.c', 'https.c', 'own_reports.c', 'dockets.c', 'verdicts.c',
   'allowed.c', 'api_tls.c', 'applied.c',

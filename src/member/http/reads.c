@@ -7,6 +7,7 @@
 #include "http/clock.h"
 #include "http/health_list.h"
 #include "http/metrics.h"
+#include "http/passes.h"
 #include "http/resource.h"
 
 /* A member that forgot what it signed is ready only once it takes part again, so that members can be replaced one by
@@ -81,6 +82,7 @@ void reads_handle_metrics(struct request *request) {
     followers_put_metrics(&text, http);
     sources_put_metrics(&text, http);
     hosts_put_metrics(&text, http);
+    passes_put_metrics(&text, http);
     answer_text(request, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8", &text);
 }
 

@@ -213,6 +213,7 @@ static void server_on_pulse(uv_timer_t *timer) {
         stream_sweep(http, now_ms);
         audit_flush(http->audit, caller_audit_time(http));
         if (access_sweep(http)) http_pump(http);
+        passes_count(http, PERIODIC_ACCESS);
     }
     uint64_t passes = http->index->publisher.passes;
     bool is_more = index_step(http->index);

@@ -6,6 +6,7 @@
 #include "http/audit.h"
 #include "http/guard.h"
 #include "http/metrics.h"
+#include "http/passes.h"
 #include "http/resource.h"
 
 /* Cached answers about questions. */
@@ -98,6 +99,7 @@ struct http {
     struct metrics_http metrics;
     struct guard guard;
     uint64_t swept_ms;
+    uint64_t passes[PERIODIC_JOBS];
     struct {
         uint64_t changes; /* of the table of tokens */
         uint64_t wall_us;

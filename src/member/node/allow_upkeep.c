@@ -8,6 +8,7 @@
 
 #include "base/beat.h"
 #include "base/check.h"
+#include "http/passes.h"
 #include "node/state.h"
 #include "sightings/own_allowlist.h"
 
@@ -80,6 +81,7 @@ static void allow_upkeep_on_timer(uv_timer_t *timer) {
     struct node *node = timer->data;
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) allow_upkeep_see(node, member);
     allow_upkeep_renew(node);
+    passes_count(node->http, PERIODIC_ALLOW);
     MUST(uv_timer_start(timer, allow_upkeep_on_timer, beat_wait(uv_now(node->loop), ALLOW_UPKEEP_EVERY_MS), 0));
 }
 

@@ -2,6 +2,7 @@
  * the whole book, and news goes to everyone. Now and then the next peer gets the whole book again, which makes up for
  * what it had to drop: notices of an epoch that it had not reached, or that came too fast. */
 #include "base/check.h"
+#include "http/passes.h"
 #include "node/state.h"
 
 /* News is gathered this long, for one write and one message. */
@@ -52,6 +53,7 @@ static void gossip_round(struct node *node) {
     }
     gossip_send(node, node->gossip_peer, gossip_message(node, NULL));
     if (node->addresses_unsaved) gossip_save(node);
+    passes_count(node->http, PERIODIC_GOSSIP);
 }
 
 static void gossip_on_timer(uv_timer_t *timer) {

@@ -5,6 +5,7 @@
 #include "base/beat.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "http/passes.h"
 #include "node/state.h"
 
 enum {
@@ -36,6 +37,7 @@ static void on_scrub(uv_timer_t *timer) {
     bool has_ended = false;
     for (unsigned i = 0; i < SCRUB_STEPS && !has_ended && uv_hrtime() - begun_ns < SCRUB_STEPS_NS; i++)
         has_ended = ledger_scrub(node->ledger, (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_usec);
+    if (has_ended) passes_count(node->http, PERIODIC_SCRUB);
     uint64_t rest_ms = num_min_u64((uv_hrtime() - begun_ns) * RESTS_PER_LOOK / 1000000, REST_MOST_MS);
     scrub_schedule(node,
                    has_ended ? REST_BETWEEN_MS : rest_ms + beat_wait(uv_now(node->loop) + rest_ms, SCRUB_BEAT_MS));
@@ -49,6 +51,7 @@ static void on_watch(uv_timer_t *timer) {
     node_keep_reserve(node);
     node_index_seek_past(node);
     announcer_look(&node->announcer, replica_machine(node->replica), node->config->member, uv_hrtime() / 1000);
+    passes_count(node->http, PERIODIC_FILES);
     MUST(uv_timer_start(timer, on_watch,
                         ledger_seeks_lost(node->ledger) ? REST_LEAST_MS
                                                         : beat_wait(uv_now(node->loop), WATCH_EVERY_MS),
