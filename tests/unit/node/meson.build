@@ -16,3 +16,7 @@ test('node list_copies',
   executable('test_node_list_copies', 'test_list_copies.c', dependencies: [node_dep, cmocka],
     link_args: '-Wl,--wrap=uv_hrtime,--wrap=machine_find_topic,--wrap=machine_list_each,--wrap=machine_room'),
   suite: 'node')
+test('node scrub',
+  executable('test_node_scrub', 'test_scrub.c', dependencies: [node_dep, cmocka],
+    link_args: '-Wl,--wrap=uv_hrtime,--wrap=ledger_scrub'),
+  suite: 'node')
