@@ -91,7 +91,8 @@ all: ## build the binary (build/credimus), installing missing packages first
 quick: ## only build what check runs (build-quick/)
 	$(ENSURE) quick
 	$(call with_tests,$(QUICK),$(QUICK_OPTIONS))
-	@$(NINJA) $(QUICK)
+	@$(NINJA) $(QUICK) build.ninja
+	@targets=$$(scripts/quick-targets $(QUICK)) && $(NINJA) $(QUICK) $$targets
 
 check: quick ## build and run the quick tests: units, vectors, scenarios, and the main job with real members
 	@scripts/run-tests $(QUICK) $(TIER) quick
