@@ -6,6 +6,8 @@ import socket
 from collections import defaultdict
 from typing import Any, BinaryIO
 
+from cluster import WATCHDOG_S
+
 Message = dict[int, Any]
 
 
@@ -57,7 +59,7 @@ def decode(data: bytes) -> Message:
 class Client:
     def __init__(self, member_directory: str) -> None:
         with socket.socket(socket.AF_UNIX) as connection:
-            connection.settimeout(120)
+            connection.settimeout(WATCHDOG_S)
             connection.connect(os.path.join(member_directory, "abci.sock"))
             self.stream = connection.makefile("rwb")
 

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import NoReturn
 
 import skips
+from cluster import WATCHDOG_S
 
 CREDIMUS = os.path.abspath(os.environ.get("CREDIMUS", "build/credimus"))
 
@@ -40,7 +41,9 @@ class ListCase(unittest.TestCase):
 
     def call(self, *command: str, expect: int = 0, **variables: str) -> subprocess.CompletedProcess[str]:
         environment = os.environ | {"PATH": os.environ["PATH"] + ":/usr/sbin"} | variables
-        done = subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, timeout=300)
+        done = subprocess.run(
+            command, cwd=self.folder, env=environment, capture_output=True, text=True, timeout=WATCHDOG_S
+        )
         self.assertEqual(done.returncode, expect, f"{command}: {done.stdout[-2000:]}{done.stderr}")
         return done
 

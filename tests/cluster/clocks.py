@@ -1,8 +1,13 @@
 """Wall clocks that can be set while members run, by libfaketime. The monotonic clock and the times of files are left alone, as they are when a
-real clock is set."""
+real clock is set. `SteppedClock` lets time pass instead, so that no test has to wait out a timer."""
+import contextlib
 import glob
+import mmap
 import os
 import pathlib
+import tempfile
+from collections.abc import Iterator
+from unittest import mock
 
 from cluster import ENGINE, Cluster, Member
 
@@ -38,6 +43,33 @@ def trust(member: Member) -> None:
         pathlib.Path(member.directory, "clock").unlink(missing_ok=True)
     else:
         member.post("/v1/clock", {})
+
+
+class SteppedClock(contextlib.ExitStack):
+    """The clock of every process that is started within the `with`. It takes the library built from false_clock.c.
+    A process sees a step when it next wakes."""
+
+    def __init__(self, preload: str) -> None:
+        super().__init__()
+        file = self.enter_context(tempfile.NamedTemporaryFile(prefix="credimus-clock-"))
+        file.truncate(16)
+        self.steps = memoryview(mmap.mmap(file.fileno(), 0)).cast("q")
+        sanitizer = f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"
+        variables = {"LD_PRELOAD": os.path.abspath(preload), "FAKETIME_STEPS": file.name, "ASAN_OPTIONS": sanitizer}
+        self.enter_context(mock.patch.dict(os.environ, variables))
+
+    def skip(self, seconds: int) -> None:
+        self.steps[0] += seconds
+
+    def jump(self, seconds: int) -> None:
+        """Only the wall clock moves, as when somebody sets it."""
+        self.steps[1] += seconds
+
+    @contextlib.contextmanager
+    def hurried(self) -> Iterator[None]:
+        """For a command that will wait in vain: its pauses pass at once, on its own clock."""
+        with mock.patch.dict(os.environ, FAKETIME_HURRIED="1"):
+            yield
 
 
 class Clocks:

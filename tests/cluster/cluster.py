@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 
 from cometbft import Node
 
@@ -72,6 +73,19 @@ def dice(place=1):
     seed = int(sys.argv[place]) if len(sys.argv) > place else SEED
     print(f"seed {seed}", flush=True)
     return random.Random(seed)
+
+
+def passes(metrics: str, task: str) -> int:
+    return int(metrics.split(f'credimus_passes_total{{task="{task}"}}')[1].split()[0])
+
+
+def await_pass(metrics: Callable[[], str], task: str, hasten: Callable[[], object] = lambda: None) -> None:
+    """Waits for a whole pass of a member's periodic task that begins after this call. Only the scrub works in steps, so
+    only its pass may be under way already. `hasten` is called before each pass, and may step the clock."""
+    for _ in range(2 if task == "scrub" else 1):
+        before = passes(metrics(), task)
+        hasten()
+        Cluster.wait_until(lambda count=before: passes(metrics(), task) > count, f"a pass of the task {task}")
 
 
 class Member:
@@ -159,6 +173,9 @@ class Member:
 
     def status(self):
         return self.get("/v1/status")
+
+    def metrics(self) -> str:
+        return self.get("/metrics").decode()
 
     def ask(self, **question):
         return self.post("/v1/questions", question)["question"]

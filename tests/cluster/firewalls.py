@@ -17,7 +17,7 @@ from pathlib import Path
 
 import network
 import skips
-from cluster import Cluster
+from cluster import WATCHDOG_S, Cluster
 
 ROOT = Path(__file__).resolve().parents[2]
 HUB = {4: f"{network.SUBNET}.254", 6: "fd77::ffff"}
@@ -68,7 +68,7 @@ class Machine:
         with self.entered():
             self.door = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
         self.door.bind(("::", DOOR))
-        self.door.settimeout(60)
+        self.door.settimeout(WATCHDOG_S)
 
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
@@ -97,7 +97,7 @@ class Machine:
 
     def stop(self, name: str = "follower") -> int:
         self.processes[name].terminate()
-        return self.processes.pop(name).wait(60)
+        return self.processes.pop(name).wait(WATCHDOG_S)
 
     def following(self, *options: str, state: str = "state") -> list[str]:
         trust = "--genesis", self.site.genesis, "--state", str(self.folder / state)

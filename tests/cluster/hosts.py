@@ -6,7 +6,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -43,7 +43,7 @@ class Host:
         ]
 
     def report(self, *arguments: str, expect: int = 0, text: str | None = None) -> subprocess.CompletedProcess:
-        done = subprocess.run(self.command(*arguments), capture_output=True, text=True, input=text, timeout=300)
+        done = subprocess.run(self.command(*arguments), capture_output=True, text=True, input=text, timeout=WATCHDOG_S)
         assert done.returncode == expect, (arguments, done.returncode, done.stdout, done.stderr)
         return done
 

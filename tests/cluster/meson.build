@@ -1,6 +1,7 @@
 # Real processes on this machine. The limits are watchdogs against hanging, not claims about speed.
 python = find_program('python3')
-cluster_environment = environment({'CREDIMUS': credimus.full_path()})
+# None of them installs a package, so each can have a network of its own (scripts/one-test).
+cluster_environment = environment({'CREDIMUS': credimus.full_path(), 'OWN_NETWORK': 'yes'})
 # `make check` runs these, the main job; all others that start members wait for `make check-all`.
 main_job = ['backup', 'first_steps', 'follow', 'kill', 'report', 'setup', 'net firewall']
 # The longest start first, so that none runs alone at the end. Before them come those that would have to empty the queue.
@@ -8,7 +9,7 @@ longest = ['days', 'feed_order', 'lab', 'lifts', 'promise', 'public_lists', 'rec
 # These wait much for the disk without testing it, so their files are in memory if that has 4 GB free and may hold programs.
 in_memory = ['blocking', 'days', 'deltas', 'feed_order', 'follow_chance', 'follow_obeys', 'follow_own', 'index', 'lifts', 'mistakes',
   'promise', 'public_lists', 'recovery', 'resolvers', 'retention', 'rounds', 'rule_lists', 'sealed', 'status']
-memory_environment = environment({'CREDIMUS': credimus.full_path()})
+memory_environment = environment({'CREDIMUS': credimus.full_path(), 'OWN_NETWORK': 'yes'})
 if run_command(python, '-c', 'import os; s = os.statvfs("/dev/shm"); ' +
     'assert os.access("/dev/shm", os.W_OK) and s.f_bavail * s.f_frsize > 4e9 and not s.f_flag & os.ST_NOEXEC', check: false).returncode() == 0
   memory_environment.set('TMPDIR', '/dev/shm')
@@ -85,7 +86,7 @@ foreach name, arguments : {
   'true_rounds': [],
   'keys': [],
   'members': [],
-  'mending': [],
+  'mending': [false_clock],
   'mistakes': [],
   'naming': [],
   'neighbours': [],
@@ -99,7 +100,7 @@ foreach name, arguments : {
   'pipe': [],
   'report': [],
   'unban': [],
-  'lifts': [],
+  'lifts': [false_clock],
   'report_kill': ['4'],
   'prune': [],
   'recovery': [],
@@ -167,11 +168,12 @@ test('cluster confined', python,
     dependencies: compiler.find_library('dl', required: false), override_options: ['b_sanitize=none'])],
   env: cluster_environment, suite: 'cluster', depends: credimus)
 
-test('cluster exchange schemas', python, args: [files('test_exchange.py'), 'schemas'], env: cluster_environment,
+# The validator may fetch its schemas.
+test('cluster exchange schemas', python, args: [files('test_exchange.py'), 'schemas'], env: {'CREDIMUS': credimus.full_path()},
   suite: 'cluster', depends: credimus)
 
 # Its exit code is 0 only when everything came out as it tells.
-indicators_environment = environment({'CREDIMUS': credimus.full_path(), 'BASE_PORT': '17400'})
+indicators_environment = environment({'CREDIMUS': credimus.full_path(), 'OWN_NETWORK': 'yes', 'BASE_PORT': '17400'})
 test('cluster indicators', find_program(meson.project_source_root() / 'examples' / 'indicators' / 'play'), env: indicators_environment,
   suite: 'cluster', depends: credimus)
 

@@ -3,7 +3,7 @@ import os
 import signal
 import time
 
-from cluster import Cluster, Refused
+from cluster import WATCHDOG_S, Cluster, Refused
 
 
 def log_of(member):
@@ -22,7 +22,7 @@ def key_of(cluster, member, name="key"):
 def post_change(member, change):
     """Until the end of the epoch before is signed by enough, the member says to come again. When the others have ended the epoch by now, they
     are enough."""
-    end = time.monotonic() + 60
+    end = time.monotonic() + WATCHDOG_S
     while True:
         try:
             return member.post("/v1/proposals?ack=local", change)

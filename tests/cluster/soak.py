@@ -18,7 +18,7 @@ import time
 import skips
 import network
 from clocks import Clocks, library, no_library
-from cluster import SEED, Refused
+from cluster import SEED, WATCHDOG_S, Refused
 from roster import in_epoch, key_of, next_key, nothing_waits, post_change
 from story import NO_ANSWER, Story
 
@@ -198,7 +198,7 @@ class Soak:
         """In good order, and with another version where there is one."""
         one = self.members[self.chance.choice([m for m in range(MEMBERS) if m not in ELDERS])]
         one.process.terminate()
-        assert one.process.wait(60) == 0, f"m{one.number} did not stop in good order"
+        assert one.process.wait(WATCHDOG_S) == 0, f"m{one.number} did not stop in good order"
         one.kill()
         versions = [self.cluster.binary, os.environ.get("CREDIMUS_NEXT") or self.cluster.binary]
         self.cluster.binaries[one.number] = self.chance.choice(versions)

@@ -310,7 +310,7 @@ class Story:
         for member in self.members:
             member.process.terminate()
         for member in self.members:
-            assert member.process.wait(60) == 0, f"m{member.number} ended with {member.process.returncode}"
+            assert member.process.wait(WATCHDOG_S) == 0, f"m{member.number} ended with {member.process.returncode}"
             member.kill()
 
     def check_ledgers(self):

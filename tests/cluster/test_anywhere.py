@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import termios
 
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 
 TITLES = [
     "Is 203.0.113.7 hostile?",
@@ -88,7 +88,7 @@ def by_environment(cluster: Cluster, member: Member, ids: list[str]) -> None:
             capture_output=True,
             text=True,
             env={**os.environ, **variables},
-            timeout=60,
+            timeout=WATCHDOG_S,
             check=False,
         )
         assert done.returncode == 0, (arguments, done.stderr)
@@ -121,7 +121,7 @@ def on_a_terminal(cluster: Cluster, member: Member) -> None:
     for columns in (80, 120, 200):
         termios.tcsetwinsize(terminal, (24, columns))
         command = [cluster.binary, "show", member.directory]
-        subprocess.run(command, stdout=terminal, env=environment, timeout=60, check=True)
+        subprocess.run(command, stdout=terminal, env=environment, timeout=WATCHDOG_S, check=True)
         with open(paged, encoding="utf-8") as file:
             lines = file.read().splitlines()
         assert columns - 10 < max(map(len, lines)) <= columns and "example']" in lines[-1], lines
@@ -179,13 +179,23 @@ def unwritable(cluster: Cluster, member: Member, ids: list[str]) -> None:
     ):
         with open("/dev/full", "wb") as full:
             done = subprocess.run(
-                [cluster.binary, *arguments], stdout=full, stderr=subprocess.PIPE, text=True, timeout=60, check=False
+                [cluster.binary, *arguments],
+                stdout=full,
+                stderr=subprocess.PIPE,
+                text=True,
+                timeout=WATCHDOG_S,
+                check=False,
             )
         assert done.returncode == 1 and "can't be written: No space left on device" in done.stderr, (arguments, done)
         reader, writer = os.pipe()
         os.close(reader)
         done = subprocess.run(
-            [cluster.binary, *arguments], stdout=writer, stderr=subprocess.PIPE, text=True, timeout=60, check=False
+            [cluster.binary, *arguments],
+            stdout=writer,
+            stderr=subprocess.PIPE,
+            text=True,
+            timeout=WATCHDOG_S,
+            check=False,
         )
         os.close(writer)
         assert done.returncode == 1 and "can't be written: Broken pipe" in done.stderr, (arguments, done)

@@ -5,7 +5,7 @@ import socket
 import subprocess
 
 import skips
-from cluster import Cluster, Refused
+from cluster import WATCHDOG_S, Cluster, Refused
 
 STREAMS = 10000
 IDLE = 3000
@@ -149,7 +149,7 @@ def check_idle_crowd(member, others):
     files = allow_files(IDLE + 256)
     crowd = []
     for i in range(min(IDLE, files - 256)):
-        client = socket.create_connection(address(member), timeout=30)
+        client = socket.create_connection(address(member), timeout=WATCHDOG_S)
         client.sendall([b"", b"GET /v1/status HTTP/1.1\r\nHost: localhost\r\nX-Slow: ", b"POST /v1/evidence HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n{"][i % 3])
         crowd.append(client)
     question = member.ask(title="Does it answer still?", hypotheses=["yes", "no"], mode="pool")
@@ -166,7 +166,7 @@ def check_stream_crowd(member):
     request = b"GET /v1/events?types=verdict HTTP/1.1\r\nHost: localhost\r\n\r\n"
     crowd, refused = [], None
     while len(crowd) <= STREAMS and len(crowd) < files - 256:
-        client = socket.create_connection(address(member), timeout=60)
+        client = socket.create_connection(address(member), timeout=WATCHDOG_S)
         client.sendall(request)
         head = b""
         while b"\r\n\r\n" not in head:
@@ -202,7 +202,7 @@ def check_metrics(member):
     assert "credimus_http_items_repeated_total 0\n" not in text, "repetitions are counted"
     if not skips.can_try("the form of the metrics", skips.missing("promtool")):
         return
-    done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True, timeout=60)
+    done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True, timeout=WATCHDOG_S)
     assert done.returncode == 0, done.stdout + done.stderr
 
 

@@ -10,7 +10,7 @@ import subprocess
 import threading
 import time
 
-from cluster import Cluster, Refused, listing
+from cluster import WATCHDOG_S, Cluster, Refused, listing
 
 CONTENT = b"the bytes that somebody wants to be gone: " + os.urandom(24).hex().encode() * 40
 AT_ONCE = {"observation": "told at once", "llr": "0.5"}
@@ -100,7 +100,7 @@ def bad_backups(cluster, member, path):
     for at in (3, size // 2, size - 10):
         before = listing(directory, ("log",))
         copy = flipped(path, at)
-        done = subprocess.run([cluster.binary, "restore", copy, directory], capture_output=True, text=True, timeout=120)
+        done = subprocess.run([cluster.binary, "restore", copy, directory], capture_output=True, text=True, timeout=WATCHDOG_S)
         # A bit in a place that nothing uses is no damage; everything else is found.
         if done.returncode == 0:
             os.remove(os.path.join(directory, "ledger.db"))

@@ -6,7 +6,7 @@ import socket
 import subprocess
 import tempfile
 
-from cluster import Cluster, Refused
+from cluster import WATCHDOG_S, Cluster, Refused
 
 
 def refused(member, path, body, code, word, **more):
@@ -36,7 +36,7 @@ def knock(address, data):
 
 def does_not_start(cluster, directory, word):
     names = os.listdir(directory)
-    done = subprocess.run([cluster.binary, "start", directory], capture_output=True, text=True, timeout=60)
+    done = subprocess.run([cluster.binary, "start", directory], capture_output=True, text=True, timeout=WATCHDOG_S)
     assert done.returncode == 1 and word in done.stderr, f"{directory}: {done.returncode} {done.stderr}"
     assert set(os.listdir(directory)) <= set(names), f"{directory} has more files than before"
 
@@ -120,7 +120,7 @@ def main():
         if os.path.exists(path + "-wal"):
             os.remove(path + "-wal")
         does_not_start(cluster, victim.directory, "move it away")
-        checked = subprocess.run([cluster.binary, "log", "--check", victim.directory], capture_output=True, text=True, timeout=60)
+        checked = subprocess.run([cluster.binary, "log", "--check", victim.directory], capture_output=True, text=True, timeout=WATCHDOG_S)
         assert checked.returncode == 1, checked.stdout
         # Recovery, as the message says: move it away, start again, catch up from the others.
         os.rename(path, path + ".broken")

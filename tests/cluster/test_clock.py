@@ -12,8 +12,8 @@ import time
 from pathlib import Path
 
 import skips
-from clocks import DAY, Calendar, faked, library, set_clock
-from cluster import Cluster, Refused
+from clocks import DAY, Calendar, SteppedClock, faked, library, set_clock
+from cluster import WATCHDOG_S, Cluster, Refused
 from hosts import Host, reported
 
 YEAR = 365 * DAY
@@ -25,7 +25,7 @@ def machine(off: int, boot: str = "elsewhere") -> dict[str, str]:
 
 
 def run(command: list[str], environment: dict[str, str], expect: int = 0) -> str:
-    done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=60)
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=WATCHDOG_S)
     assert done.returncode == expect, (command, done.returncode, done.stdout, done.stderr)
     return done.stdout + done.stderr
 
@@ -107,15 +107,18 @@ def a_follower_names_both_times(site: Site) -> None:
 
 def a_follower_lets_nothing_expire_by_a_jump(site: Site) -> None:
     log = Path(site.directory, "follower.log")
-    with log.open("w") as file:
-        environment = machine(YEAR) | {"FAKETIME_FROM": str(int(time.time()) + 3)}
-        follower = subprocess.Popen(site.follow(), env=environment, stderr=file)
-    try:
-        site.wait_until(lambda: "has jumped" in log.read_text(), "the follower notices the jump")
-    finally:
-        follower.terminate()
-        follower.wait()
-    assert "expired" not in log.read_text() and "192.0.2.1" in Path(site.directory, "blocked").read_text()
+    blocked = Path(site.directory, "blocked")
+    blocked.unlink(missing_ok=True)
+    with log.open("w") as file, SteppedClock(sys.argv[1]) as clock:
+        follower = subprocess.Popen(site.follow(), env=machine(0), stderr=file)
+        try:
+            site.wait_until(lambda: "192.0.2.1" in blocked.read_text(), "the follower has its list")
+            clock.jump(YEAR)
+            site.wait_until(lambda: "has jumped" in log.read_text(), "the follower notices the jump")
+        finally:
+            follower.terminate()
+            follower.wait()
+    assert "expired" not in log.read_text() and "192.0.2.1" in blocked.read_text()
 
 
 def a_host_confirms_a_long_absence(site: Site) -> None:
@@ -145,7 +148,7 @@ def a_wrong_time_is_left_behind(site: Site) -> None:
     assert site.causes() == [] and {"192.0.2.1", "192.0.2.9"} <= reported(site.member).keys()
     assert all(0 < site.left_s(subject) <= 14 * DAY for subject in reported(site.member))
     site.run("unban", site.member.directory, "192.0.2.1", "--spool", site.host.spool)
-    site.wait_until(lambda: "192.0.2.1" not in reported(site.member), "a ban from before the jump can be lifted", 10)
+    site.wait_until(lambda: "192.0.2.1" not in reported(site.member), "a ban from before the jump can be lifted")
 
 
 def bans_under_a_slow_clock_keep_their_length(site: Site) -> None:
@@ -158,7 +161,9 @@ def bans_under_a_slow_clock_keep_their_length(site: Site) -> None:
 
 def a_restore_doubts_the_new_machines_clock(site: Site) -> None:
     def follow() -> str:
-        subprocess.run(site.follow("--once", "--own"), env=machine(DAY), capture_output=True, check=False, timeout=60)
+        subprocess.run(
+            site.follow("--once", "--own"), env=machine(DAY), capture_output=True, check=False, timeout=WATCHDOG_S
+        )
         return Path(site.directory, "blocked").read_text()
 
     backup, root = f"{site.directory}/m0.tar", Path(site.directory, "root")

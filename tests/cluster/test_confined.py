@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 import skips
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 from feed_servers import Request, Server
 
 LANDLOCK_CREATE_RULESET = 444
@@ -46,7 +46,7 @@ class Scene:
     def run(self, *arguments: str, **orders: str) -> subprocess.CompletedProcess[str]:
         """It inherits the token twice: as standard input, and as a further descriptor."""
         with open(os.path.join(self.home, "token")) as token:
-            return subprocess.run([self.cluster.binary, *arguments], capture_output=True, text=True, timeout=120,
+            return subprocess.run([self.cluster.binary, *arguments], capture_output=True, text=True, timeout=WATCHDOG_S,
                                   stdin=token, pass_fds=[token.fileno()], env=self.environment(**orders))
 
     def probe(self, *arguments: str, **orders: str) -> set[str]:
@@ -127,9 +127,9 @@ def check_failures(scene: Scene) -> None:
     # The first never opens the trap: waiting for a pipe is no hang.
     patient = start(scene.importing("-"), act="sleep")
     for hanging in [start(scene.importing(), act=act) for act in ("spin", "sleep")]:
-        said = hanging.communicate(timeout=120)[1]
+        said = hanging.communicate(timeout=WATCHDOG_S)[1]
         assert hanging.returncode == 1 and "hung for 2 s" in said and "nothing was submitted" in said, said
-    assert patient.communicate("11.0.0.2\n", timeout=120) and patient.returncode == 0
+    assert patient.communicate("11.0.0.2\n", timeout=WATCHDOG_S) and patient.returncode == 0
     # Its pipes reach their end only when the child has gone too.
     doomed = start(scene.importing("-"))
     children = Path(f"/proc/{doomed.pid}/task/{doomed.pid}/children")
@@ -154,7 +154,7 @@ def check_warnings(scene: Scene, url: str, has_seccomp: bool) -> None:
                           env=scene.environment(abi="0")) as feed:
         assert feed.stdout is not None and feed.stdout.readline() and feed.stdout.readline()
         feed.terminate()
-        assert feed.communicate(timeout=120)[1].count(WARNING) == 1 and feed.returncode == 0
+        assert feed.communicate(timeout=WATCHDOG_S)[1].count(WARNING) == 1 and feed.returncode == 0
 
 
 def check_tcp_abci(url: str) -> None:

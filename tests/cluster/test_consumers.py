@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import skips
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 
 FILES = 1112  # 600 connections, so that few requests fill a share
 LIST_PLACES, PUBLIC_PLACES = 100, 50  # of a caller that is alone
@@ -46,7 +46,7 @@ def send(stack: contextlib.ExitStack, member: Member, path: str, token: str | No
     """As if from another machine, which reads next to nothing."""
     link = stack.enter_context(socket.socket())
     link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-    link.settimeout(60)
+    link.settimeout(WATCHDOG_S)
     link.connect(("127.0.0.1", member.connection().port))
     shown = f"Authorization: Bearer {token}\r\n" if token else ""
     link.sendall(f"GET {path} HTTP/1.1\r\nHost: localhost\r\nVia: 1.1 proxy\r\n{shown}{more}\r\n".encode())
@@ -127,7 +127,10 @@ def a_client_that_waits_to_be_asked_for_its_password_gets_the_list(member: Membe
     passwords.add_password(None, url, "firewall", token)
     handlers = urllib.request.ProxyHandler({}), urllib.request.HTTPBasicAuthHandler(passwords)
     opener = urllib.request.build_opener(*handlers)
-    assert b"first.example" in opener.open(urllib.request.Request(url, headers={"Via": "1.1 proxy"}), timeout=60).read()
+    assert (
+        b"first.example"
+        in opener.open(urllib.request.Request(url, headers={"Via": "1.1 proxy"}), timeout=WATCHDOG_S).read()
+    )
 
 
 def an_output_is_no_more_open_than_the_umask_or_the_old_file(cluster: Cluster) -> None:

@@ -14,7 +14,7 @@ import urllib.request
 from pathlib import Path
 
 import skips
-from cluster import Cluster
+from cluster import WATCHDOG_S, Cluster
 
 BINARY = os.environ.get("CREDIMUS") or os.path.join(os.getcwd(), "build", "credimus")
 SECONDS = 500  # a watchdog against hanging
@@ -202,7 +202,7 @@ def check_web():
     address = re.search(r"m1's web page: (\S+)", demo.said).group(1)
     port = int(address.rsplit(":", 1)[1].strip("/")) - 1001
     refused("--base-port", str(port), expect=1, words="are in use")
-    with urllib.request.urlopen(address, timeout=60) as page:
+    with urllib.request.urlopen(address, timeout=WATCHDOG_S) as page:
         assert page.status == 200 and b"<html" in page.read()
     try_commands(demo.said)
     demo.pause_two()

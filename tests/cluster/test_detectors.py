@@ -16,7 +16,7 @@ from pathlib import Path
 
 import network
 import skips
-from cluster import Cluster
+from cluster import WATCHDOG_S, Cluster
 from hosts import Host, recipe, reported, sources
 
 BUILD = Path(sys.argv[1]).resolve()
@@ -80,7 +80,7 @@ def fail2ban_reports_each_ban_once(cluster: Cluster) -> None:
         lambda: any("198.51.100.3" in Path(name).read_text() for name in host.spooled()), "it is spooled"
     )
     server.terminate()
-    server.wait(60)
+    server.wait(WATCHDOG_S)
     member.start()
     cluster.wait_until(lambda: cluster.answers(member), "the member answers")
     host.flush()
@@ -109,7 +109,7 @@ def fail2ban_reports_each_ban_once(cluster: Cluster) -> None:
     client("set", "sshd", "banip", "198.51.100.5")
     await_log("Unban 198.51.100.5")
     server.terminate()
-    server.wait(60)
+    server.wait(WATCHDOG_S)
     assert reported(member).keys() == {"198.51.100.4", "198.51.100.5"}
 
 
@@ -174,7 +174,7 @@ def crowdsec_reports_only_its_own_decisions(cluster: Cluster) -> None:
         host.source("cscli", changes).communicate()
         assert reported(member).keys() == {"198.51.100.11", "2001:db8:2::/64"}
     server.terminate()
-    server.wait(60)
+    server.wait(WATCHDOG_S)
 
 
 def cowrie_reports_logins(cluster: Cluster) -> None:
@@ -294,7 +294,7 @@ def suricata_reports_who_came_from_outside(cluster: Cluster) -> None:
     cluster.wait_until(lambda: innocent <= alerted() and len(alerted()) == len(innocent) + 4, "Suricata has all alerts")
     for process in processes:
         process.terminate()
-        process.wait(60)
+        process.wait(WATCHDOG_S)
     assert "\\u0000" in (folder / "eve.json").read_text()
     source = Host(member, "ids").source("eve.json", {"/var/log/suricata": str(folder), "tail -F": "tail"})
     assert source.communicate()[0] == "4 reported\n"

@@ -17,7 +17,7 @@ import sys
 import tempfile
 
 import skips
-from cluster import SANITIZED, Cluster
+from cluster import SANITIZED, WATCHDOG_S, Cluster
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 EXAMPLES = os.path.join(ROOT, "examples")
@@ -35,7 +35,7 @@ def limit_memory():
 
 
 def credimus(cluster, *arguments, limited=False):
-    return subprocess.run([cluster.binary, *arguments], capture_output=True, text=True, errors="replace", timeout=120,
+    return subprocess.run([cluster.binary, *arguments], capture_output=True, text=True, errors="replace", timeout=WATCHDOG_S,
                           preexec_fn=limit_memory if limited and not SANITIZED else None)
 
 
@@ -334,7 +334,7 @@ def schemas(validator):
         output = os.path.join(folder, "out.json")
         done(credimus(cluster, "export", cluster.members[0].directory, "--format", "stix", "--undecided", "-o", output,
                       "--url", "https://certificates.example"))
-        judged = subprocess.run([validator, "--version", "2.1", output, BUNDLE], capture_output=True, text=True, timeout=120)
+        judged = subprocess.run([validator, "--version", "2.1", output, BUNDLE], capture_output=True, text=True, timeout=WATCHDOG_S)
         assert judged.returncode == 0 and "[X]" not in judged.stdout, judged.stdout + judged.stderr
 
 

@@ -12,7 +12,7 @@ import subprocess
 import threading
 import time
 
-from cluster import Cluster
+from cluster import WATCHDOG_S, Cluster
 from feed_reader import FALSE_POSITIVE, PUBLISHED, SEEN, Reader
 from feed_servers import Fault, Misp, Request, Taxii, indicator, sighting, stix
 
@@ -185,9 +185,9 @@ def stopped_feed_resumes(reader: Reader) -> None:
         server.add(*(indicator(f"h{i}.{number.name}.example") for i in range(5)))
         server.faults = [sends(b"", 404), None, lambda request, event=reached: (event.set(), silence(request))]
         with subprocess.Popen([reader.cluster.binary, *reader.command, *server.options, *TWO, "--every", "1"]) as feed:
-            reached.wait(120)
+            reached.wait(WATCHDOG_S)
             feed.send_signal(number)
-            assert feed.wait(120) == status
+            assert feed.wait(WATCHDOG_S) == status
         reader.run(*server.options, *TWO, items=3)
 
 

@@ -6,14 +6,14 @@ import pathlib
 import re
 import subprocess
 
-from cluster import Cluster
+from cluster import WATCHDOG_S, Cluster
 
 ENTRIES = ["198.51.100.1", "198.51.100.2", "203.0.113.0/24"]
 
 
 def run(cluster: Cluster, *arguments: str | bytes, expect: int = 0, **variables: str) -> tuple[str, str]:
     done = subprocess.run([cluster.binary, *arguments], capture_output=True, cwd=cluster.directory,
-                          env=os.environ | variables, timeout=120, check=False)
+                          env=os.environ | variables, timeout=WATCHDOG_S, check=False)
     assert done.returncode == expect, (arguments, done.returncode, done.stdout, done.stderr)
     return done.stdout.decode(), done.stderr.decode(errors="replace")
 

@@ -198,7 +198,7 @@ def check_harmed_files(story: Story, member: Member) -> None:
     report = {"question": story.ids[-1], "observation": "old", "llr": 1}
     member.post("/v1/evidence?ack=committed", report)
     restart(story, member, signal.SIGTERM, lose_ledger, "is ahead of the ledger")
-    story.cluster.wait_until(lambda: member.post("/v1/evidence", report)["duplicate"], "a retry is recognised", 20)
+    story.cluster.wait_until(lambda: member.post("/v1/evidence", report)["duplicate"], "a retry is recognised")
 
 
 def check_snapshot_and_pruning(story: Story, member: Member) -> None:

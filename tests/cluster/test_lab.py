@@ -7,13 +7,14 @@ import subprocess
 import tempfile
 
 import skips
+from cluster import WATCHDOG_S
 
 # Coherent liars among the people, canaries, in percent; the least accuracy of the calibrated verdicts, 10 seeds.
 BOUNDS = [(0, 0, 0.875), (25, 0, 0.90), (32, 0, 0.91), (40, 0, 0.91), (49, 10, 0.85)]
 
 
 def lab(*arguments):
-    return subprocess.run([os.environ["CREDIMUS"], "lab", *map(str, arguments)], capture_output=True, text=True, timeout=300)
+    return subprocess.run([os.environ["CREDIMUS"], "lab", *map(str, arguments)], capture_output=True, text=True, timeout=WATCHDOG_S)
 
 
 class Balance(html.parser.HTMLParser):

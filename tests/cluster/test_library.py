@@ -7,7 +7,7 @@ import os
 import subprocess
 import sys
 
-from cluster import Cluster, listing
+from cluster import WATCHDOG_S, Cluster, listing
 
 
 class Idle(Cluster):
@@ -22,7 +22,9 @@ def main() -> None:
         member = cluster.members[0]
         before = listing(member.directory)
         environment = dict(os.environ, LD_PRELOAD=sys.argv[1], ASAN_OPTIONS="verify_asan_link_order=0")
-        done = subprocess.run(cluster.command(member), env=environment, capture_output=True, text=True, timeout=60)
+        done = subprocess.run(
+            cluster.command(member), env=environment, capture_output=True, text=True, timeout=WATCHDOG_S
+        )
         assert done.returncode == 1, done
         assert "libsodium" in done.stderr and "validates signatures differently" in done.stderr, done.stderr
         assert listing(member.directory) == before

@@ -1,4 +1,7 @@
-"""An unban frees an address whatever the list does, and a restore locks nobody out. Arguments: one story, or none."""
+"""An unban frees an address whatever the list does, and a restore locks nobody out.
+
+usage: test_lifts.py LIBRARY [STORY], where the library is built from false_clock.c
+"""
 
 import json
 import re
@@ -10,6 +13,7 @@ import time
 
 import clocks
 import skips
+from clocks import SteppedClock
 from cluster import Cluster, Member
 from following import Follower, certificate, tell
 from hosts import Host, reported
@@ -49,19 +53,21 @@ def catch_up(follower: Follower, host: Host, subject: str) -> None:
 
 
 def a_halted_group() -> None:
-    with Cluster(2, engine="native") as cluster, Follower(cluster, "host") as host:
+    with SteppedClock(sys.argv[1]) as clock, Cluster(2, engine="native") as cluster, Follower(cluster, "host") as host:
         member, partner = cluster.members
         web, theirs = Host(member, "web", role="report,own"), Host(partner, "theirs")
         follow(host, web)
         for one in web, theirs:
             one.report(OWNER, OTHER, "2001:db8:1::5")
-            one.report("--for", "15s", "203.0.113.1")
+            one.report("--for", "4m", "203.0.113.1")
         await_certified(host, "203.0.113.1")
         partner.kill()
         cluster.wait_until(lambda: "stale_since_us" in member.status(), "the group is halted")
         said = cluster.run("unban", member.directory, OWNER, "2001:db8:1::9")
         assert "STILL" not in said and {OWNER, "2001:db8:1::/64"}.isdisjoint(host.listed()), said
         assert "is not blocked on this member's hosts." in cluster.run("why", member.directory, OWNER)
+        host.await_listed("203.0.113.1")
+        clock.skip(241)
         host.await_listed("203.0.113.1", False)
 
         # Neither side forgets that in a restart, and the next ban counts.
@@ -80,7 +86,8 @@ def a_halted_group() -> None:
         # A host that has not applied a lift is named.
         assert host.process is not None
         host.process.send_signal(signal.SIGSTOP)
-        assert "STILL DROPPED on web" in cluster.run("unban", member.directory, OTHER, expect=1)
+        with clock.hurried():
+            assert "STILL DROPPED on web" in cluster.run("unban", member.directory, OTHER, expect=1)
         assert "STILL DROPPED on web" in cluster.run("why", member.directory, OTHER)
         host.process.send_signal(signal.SIGCONT)
         assert json.loads(cluster.run("unban", member.directory, OTHER, "--json"))["unapplied"] == []
@@ -88,11 +95,13 @@ def a_halted_group() -> None:
         # A host of 0.4.0 gets no line that it would refuse, and is not taken to have freed anything.
         answer = member.request("GET", "/v1/topics/threats/own?version=2", token=Host(member, "old", role="own").token)
         assert set(re.findall(r"^add (\w+)", answer.decode(), re.M)) == {"lifted"}
-        assert "the group is halted" in cluster.run("unban", member.directory, OTHER, expect=1)
+        with clock.hurried():
+            assert "the group is halted" in cluster.run("unban", member.directory, OTHER, expect=1)
 
         # An objection needs no group either, so a host that lacks it is named.
         host.process.send_signal(signal.SIGSTOP)
-        said = cluster.run("unblock", member.directory, OWNER, expect=1)
+        with clock.hurried():
+            said = cluster.run("unblock", member.directory, OWNER, expect=1)
         host.process.send_signal(signal.SIGCONT)
         assert "STILL DROPPED on web, which" in said, said
 
@@ -102,7 +111,7 @@ def unblock_waits_for_the_hosts() -> None:
         command = [cluster.binary, "unblock", member.directory, subject]
         return subprocess.run(command, capture_output=True, text=True, check=True).stderr
 
-    with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
+    with SteppedClock(sys.argv[1]) as clock, Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
         member = cluster.members[0]
         web = Host(member, "web", role="report,own")
         follow(host, web)
@@ -112,7 +121,8 @@ def unblock_waits_for_the_hosts() -> None:
         assert OWNER not in host.listed()
         assert host.process is not None
         host.process.send_signal(signal.SIGSTOP)
-        said = unblock(OTHER)
+        with clock.hurried():
+            said = unblock(OTHER)
         host.process.send_signal(signal.SIGCONT)
         assert "STILL DROPPED on web" in said, said
 
@@ -217,7 +227,7 @@ def a_clock_in_doubt() -> None:
 
 
 def a_restore() -> None:
-    with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
+    with SteppedClock(sys.argv[1]) as clock, Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
         member = cluster.members[0]
         web = Host(member, "web", role="report,own")
         allowed, removed, objected, undone, lifted, again, early = (f"198.51.100.{n}" for n in range(10, 80, 10))
@@ -227,15 +237,15 @@ def a_restore() -> None:
         cluster.run("allow", member.directory, "--add", early)
         cluster.run("allow", member.directory, "--remove", allowed, expect=1)
         reported(member)
-        time.sleep(2)  # the lift is older than the ban that follows
+        clock.skip(2)  # the lift is older than the ban that follows
         backup = save(member, "backup")
 
         # What is withdrawn while the member is stopped is not forgotten, however it is done.
-        cluster.run("allow", member.directory, "--add", OTHER, "--for", "10s")
+        cluster.run("allow", member.directory, "--add", OTHER, "--for", "4m")
         start(member)
         cluster.wait_until(lambda: OTHER in (host.state / "overrides").read_text(), "the host has it")
         stop(member)
-        time.sleep(11)  # the end of an entry is rounded up to a whole second
+        clock.skip(241)  # the end of an entry is rounded up to a whole second
         start(member)
         catch_up(host, web, OTHER)
 
@@ -354,5 +364,5 @@ STORIES = [
 
 if __name__ == "__main__":
     for story in STORIES:
-        if sys.argv[1:] in ([], [story.__name__]):
+        if sys.argv[2:] in ([], [story.__name__]):
             story()

@@ -17,7 +17,7 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from cluster import Cluster, free_base_port
+from cluster import Cluster, await_pass, free_base_port
 from test_restore import EARLY, FIRST, LOST, OFFICE, SECOND, back_up, is_well, join, lists, status
 from test_setup import BINARY, RUNNING, Machine, ban, blocked, run
 
@@ -133,10 +133,7 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
     lists(copy, EARLY, LOST, FIRST)
     if (name == "ledger.db-wal" or row in MAY_BE_DELETED) and not is_deleted:
         # These may be empty or absent at a start, so the member must have looked since.
-        # It has once it misses another file.
-        (other := copy.directory / "joining.json").rename(copy.root / other.name)
-        Cluster.wait_until(lambda: other.name in said_by_status(copy), "a look at the files")
-        (copy.root / other.name).rename(other)
+        await_pass(copy.metrics, "files")
     path.unlink(missing_ok=True) if is_deleted else path.write_bytes(b"")
     if row not in MADE_AT_A_START | NEEDLESS and not (is_deleted and row in MAY_BE_DELETED):
         Cluster.wait_until(lambda: is_back() or is_named(), f"{what}, and is back or named")

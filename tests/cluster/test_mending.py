@@ -1,11 +1,16 @@
 """Damage to what others signed is no amnesia, however many members have it at once; and a running member notices that a
-file is gone."""
+file is gone.
+
+usage: test_mending.py LIBRARY, which is built from false_clock.c
+"""
 
 import glob
 import os
 import signal
+import sys
 
-from cluster import Cluster, Member
+from clocks import SteppedClock
+from cluster import Cluster, Member, await_pass
 
 
 def bodies(member: Member) -> list[str]:
@@ -74,13 +79,30 @@ def files_vanish_under_a_running_member(cluster: Cluster, member: Member, questi
     cluster.wait_until(lambda: mended(member) >= expected + 2, "while idle, it has fetched the new file's batches")
     key = os.path.join(member.directory, "key")
     os.rename(key, key + ".away")
-    cluster.wait_until(lambda: "file_lost" in causes(member), "it misses its key")
+    for _ in range(2):  # a trouble counts at the second look
+        await_pass(member.metrics, "files")
+    assert "file_lost" in causes(member), "it does not miss its key"
     assert "the file key has vanished" in cluster.run("status", member.directory)
     os.rename(key + ".away", key)
-    cluster.wait_until(lambda: "file_lost" not in causes(member), "its key is back")
+    await_pass(member.metrics, "files")
+    assert "file_lost" not in causes(member), "its key is back"
+
+
+def damage_that_nobody_reads_is_found_by_the_next_scrub() -> None:
+    with SteppedClock(sys.argv[1]) as clock, Cluster(1, engine="native") as cluster:
+        member = cluster.members[0]
+        tell_much(cluster, member.ask(title="Is it so?", hypotheses=["yes", "no"], mode="pool"), "only")
+        for task in "access", "allow", "files", "gossip", "scrub":
+            await_pass(member.metrics, task, lambda: clock.skip(3600))
+        assert "credimus_ledger_damaged_rows 0" in member.metrics()
+        flip_a_bit(bodies(member)[0])
+        await_pass(member.metrics, "scrub", lambda: clock.skip(3600))
+        assert "credimus_ledger_damaged_rows 0" not in member.metrics() or mended(member) > 0
+        cluster.damages = True
 
 
 def main() -> None:
+    damage_that_nobody_reads_is_found_by_the_next_scrub()
     with Cluster(4, engine="native") as cluster:
         question = cluster.members[0].ask(title="Is it so?", hypotheses=["yes", "no"], mode="pool", decide_at=40000)
         tell_much(cluster, question, "first")

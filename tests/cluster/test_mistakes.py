@@ -8,7 +8,7 @@ import shlex
 import subprocess
 
 import skips
-from cluster import Cluster
+from cluster import WATCHDOG_S, Cluster
 
 # {member} is a directory or a URL; {question} is an id.
 REMOTE = [
@@ -160,7 +160,7 @@ def check_refusals(cluster: Cluster, names: dict[str, str]) -> None:
     failures = []
     for line, status, words in rows:
         command = [cluster.binary, *shlex.split(line.format(**names))]
-        done = subprocess.run(command, input="", capture_output=True, text=True, timeout=120, check=False)
+        done = subprocess.run(command, input="", capture_output=True, text=True, timeout=WATCHDOG_S, check=False)
         if done.returncode != status or words not in done.stderr:
             failures.append(f"{line}: expected {status} and {words!r}, got {done.returncode}: {done.stderr}")
     assert not failures, "".join(failures)
@@ -181,7 +181,7 @@ def check_corrected(cluster: Cluster, names: dict[str, str]) -> None:
             continue
         for line in ("show m0", "tell {url}", "close --url {url} --token m0/token", "import m0 junk --question"):
             command = [shell, "-c", COMPLETERS[shell], cluster.binary, line.format(**names)]
-            assert names["question"] in subprocess.check_output(command, text=True, timeout=120), (shell, line)
+            assert names["question"] in subprocess.check_output(command, text=True, timeout=WATCHDOG_S), (shell, line)
 
 
 def main() -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import network
-from cluster import Cluster, Member, Refused
+from cluster import WATCHDOG_S, Cluster, Member, Refused
 from hosts import Host, reported
 
 WEB, OLD, SENSOR, PARTNERS = "198.51.100.11", "198.51.100.12", "198.51.100.13", ("198.51.100.1", "198.51.100.2")
@@ -42,7 +42,7 @@ def restart(member: Member) -> None:
 
 
 def call_from(address: str, member: Member, token: str, path: str, body: object = None) -> dict[str, Any]:
-    connection = http.client.HTTPConnection(member.config["api"], timeout=60, source_address=(address, 0))
+    connection = http.client.HTTPConnection(member.config["api"], timeout=WATCHDOG_S, source_address=(address, 0))
     try:
         return member.request("GET" if body is None else "POST", path, body, token=token, connection=connection)
     finally:

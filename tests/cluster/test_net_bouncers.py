@@ -7,6 +7,7 @@ import subprocess
 from typing import Any
 
 import network
+from cluster import WATCHDOG_S
 from firewalls import BOUNCER_KEY, Machine, Site
 
 STREAM = "/v1/decisions/stream"
@@ -15,7 +16,7 @@ MANY = [f"11.0.{n // 250}.{n % 250}" for n in range(1000)]
 
 def connect(host: Machine) -> socket.socket:
     with host.entered():
-        return socket.create_connection(("127.0.0.1", 8081), timeout=60)
+        return socket.create_connection(("127.0.0.1", 8081), timeout=WATCHDOG_S)
 
 
 def call(
@@ -155,7 +156,7 @@ def without_a_list_it_renews_nothing(site: Site, host: Machine) -> None:
 def it_refuses_by_name(host: Machine) -> None:
     def refused(words: str, *options: str) -> None:
         command = network.inside(host.number, *host.following("--bouncers", *options))
-        done = subprocess.run(command, cwd=host.folder, capture_output=True, text=True, timeout=60)
+        done = subprocess.run(command, cwd=host.folder, capture_output=True, text=True, timeout=WATCHDOG_S)
         assert done.returncode in (1, 2) and words in done.stderr, done
 
     both = "127.0.0.1:8081", "--bouncer-keys", "keys"

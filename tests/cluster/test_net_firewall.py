@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 import network
+from cluster import WATCHDOG_S
 from firewalls import DOOR, Machine, Site, family, recipe
 
 CAP_NET_ADMIN = 12
@@ -61,7 +62,7 @@ def it_spares_the_host_itself(site: Site, wall: Machine) -> None:
     assert wall.lets_in("2001:db8::1", "2001:db8::2") == ["2001:db8::1"]
     with socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) as router:
         router.bind(("2001:db8::2", 0))
-        router.settimeout(30)
+        router.settimeout(WATCHDOG_S)
         wall.door.sendto(b"out", router.getsockname())
         assert router.recv(64) == b"out"
     site.tell("203.0.113.1")
@@ -116,7 +117,7 @@ def it_refuses_by_name(wall: Machine) -> None:
         (wall.following("--nftables-name", "a; b"), 2, "begins with a letter"),
         (wall.following("--nftables", "--type", "domain"), 2, "only addresses"),
     ):
-        done = subprocess.run(network.inside(wall.number, *command), capture_output=True, text=True, timeout=60)
+        done = subprocess.run(network.inside(wall.number, *command), capture_output=True, text=True, timeout=WATCHDOG_S)
         assert done.returncode == code and words in done.stderr, done
     wall.run(*wall.following("--once", "--nftables-name", "second"))
     assert wall.elements("credimus_second") > 0
@@ -124,7 +125,7 @@ def it_refuses_by_name(wall: Machine) -> None:
 
 def it_comes_back_without_a_network(site: Site, wall: Machine) -> None:
     os.kill(only_a_confined_child_has_the_right(wall), signal.SIGKILL)
-    assert wall.processes["follower"].wait(60) == 1 and "start the follower again" in wall.log()
+    assert wall.processes["follower"].wait(WATCHDOG_S) == 1 and "start the follower again" in wall.log()
     assert wall.lets_in(*LISTED) == []
     for member in site.members:
         member.kill()

@@ -20,6 +20,7 @@ import network
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests" / "docs"))
 import pages
+from cluster import WATCHDOG_S
 
 HOSTS = ["alpha", "beta", "gamma", "delta", "eagle"]
 FOUNDERS = HOSTS[:4]
@@ -55,7 +56,7 @@ class Village:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
-            timeout=120,
+            timeout=WATCHDOG_S,
             check=False,
         )
         assert done.returncode == 0, f"{host}$ {command}\n{done.stdout}"
@@ -73,7 +74,7 @@ class Village:
             stdout=log,
             stderr=log,
         )
-        end = time.monotonic() + 60
+        end = time.monotonic() + WATCHDOG_S
         while time.monotonic() < end and self.running[host].poll() is None:
             log.seek(begins)
             if b" is up: members at " in log.read():
@@ -84,7 +85,7 @@ class Village:
     def stop(self, host: str, how: signal.Signals = signal.SIGINT) -> None:
         process = self.running.pop(host)
         process.send_signal(how)
-        process.wait(60)
+        process.wait(WATCHDOG_S)
 
     def type(self, host: str, line: str) -> str:
         """One line of a block, with the line from the chat where the page has that of an example."""
@@ -134,7 +135,7 @@ def all_agree(village: Village, hosts: list[str]) -> None:
         heights = {re.search(r"epoch (\d+), view \d+, height (\d+), certified (\d+)", text).groups() for text in seen}
         return len(heights) == 1 and all(len(re.findall(r" up  ", text)) == len(hosts) - 1 for text in seen)
 
-    end = time.monotonic() + 120
+    end = time.monotonic() + WATCHDOG_S
     while not one():
         assert time.monotonic() < end, "\n".join(village.status(host) for host in hosts)
         time.sleep(0.2)

@@ -6,6 +6,7 @@ import os
 import signal
 
 import network
+from cluster import WATCHDOG_S
 from roster import in_epoch, key_of, log_of, next_key, nothing_waits, post_change
 from story import Story
 
@@ -29,7 +30,7 @@ def remove_while_cut_off(story, leaver, rest):
     agree(story, rest, change="remove", member=f"m{leaver.number}")
     story.goes_on(rest)
     leaver.process.send_signal(signal.SIGTERM)
-    assert leaver.process.wait(60) == 0, leaver.process.returncode
+    assert leaver.process.wait(WATCHDOG_S) == 0, leaver.process.returncode
     leaver.kill()
     story.network.heal()
 

@@ -10,7 +10,7 @@ import subprocess
 import network
 import skips
 from clocks import Clocks, library, no_library
-from cluster import Member
+from cluster import WATCHDOG_S, Member
 
 MEMBERS, ASKS = 5, 4
 HOUR = 3600
@@ -22,7 +22,7 @@ def checked(cluster: network.NetCluster, member: Member, expect: int) -> dict[st
         network.inside(member.number, cluster.binary, "config", "check", member.directory, "--peers", "--json"),
         capture_output=True,
         text=True,
-        timeout=60,
+        timeout=WATCHDOG_S,
         check=False,
     )
     assert done.returncode == expect, (done.returncode, done.stdout, done.stderr)
@@ -89,7 +89,7 @@ def while_it_runs(cluster: network.NetCluster) -> None:
         network.inside(0, cluster.binary, "status", member.directory),
         capture_output=True,
         text=True,
-        timeout=60,
+        timeout=WATCHDOG_S,
         check=True,
     ).stdout
     assert "m4: its host answers, but nothing is listening at 10.77.0.5:7100" in status, status

@@ -8,6 +8,7 @@ import urllib.request
 from collections.abc import Iterator
 
 import network
+from cluster import WATCHDOG_S
 from firewalls import HUB, Machine, Site
 
 SSH, OTHER_SSH, WEB, MEMBER, PARTNER, OTHER = 22, 2222, 8080, 8200, 7200, 8201
@@ -20,7 +21,7 @@ Pair = tuple[socket.socket, socket.socket]
 
 def carries(sender: socket.socket, receiver: socket.socket) -> bool:
     sender.send(b"x")
-    receiver.settimeout(60)
+    receiver.settimeout(WATCHDOG_S)
     return receiver.recv(64) == b"x"
 
 
@@ -66,10 +67,10 @@ class Wall:
         """The caller's end, and the other."""
         client, listener = self.begin(version, port, caller, source_port)
         with listener:
-            listener.settimeout(60)
+            listener.settimeout(WATCHDOG_S)
             server, _ = listener.accept()
-        client.settimeout(60)
-        server.settimeout(60)
+        client.settimeout(WATCHDOG_S)
+        server.settimeout(WATCHDOG_S)
         return client, server
 
     def settle(self, version: int) -> None:
@@ -99,7 +100,7 @@ class Wall:
         """The wall has asked; the first socket can answer."""
         server = socket.socket(FAMILIES[version], socket.SOCK_DGRAM)
         server.bind((LISTED[version], 0))
-        server.settimeout(60)
+        server.settimeout(WATCHDOG_S)
         with self.machine.entered():
             client = socket.socket(FAMILIES[version], socket.SOCK_DGRAM)
         client.sendto(b"?", server.getsockname())
@@ -132,7 +133,7 @@ def what_lies_behind_the_host_gets_its_replies(wall: Wall, inside: Machine) -> N
     with inside.entered():
         door = socket.socket(type=socket.SOCK_DGRAM)
     door.bind((INSIDE, 53))
-    door.settimeout(60)
+    door.settimeout(WATCHDOG_S)
     for sender in (LISTED[4], HUB[4]):
         with socket.socket(type=socket.SOCK_DGRAM) as knock:
             knock.bind((sender, 0))
@@ -191,7 +192,7 @@ def it_refuses_by_name(wall: Machine) -> None:
         ("needs --nftables", ("--nftables-table", "filter", "--spare-port", "22")),
     ):
         command = network.inside(wall.number, *wall.following(*options))
-        done = subprocess.run(command, capture_output=True, text=True, timeout=60)
+        done = subprocess.run(command, capture_output=True, text=True, timeout=WATCHDOG_S)
         assert done.returncode == 2 and words in done.stderr, done
 
 

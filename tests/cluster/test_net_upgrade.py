@@ -4,6 +4,7 @@ import os
 
 import skips
 import network
+from cluster import WATCHDOG_S
 from network import call
 from story import Story
 
@@ -28,7 +29,7 @@ def main():
             others = [m for m in story.members if m is not member]
             story.wait("all stand together", lambda: all(story.all_up(m) for m in story.members))
             member.process.terminate()
-            assert member.process.wait(60) == 0, f"m{member.number} did not stop in good order"
+            assert member.process.wait(WATCHDOG_S) == 0, f"m{member.number} did not stop in good order"
             member.kill()
             story.goes_on(others, 3)
             story.cluster.binaries[member.number] = following

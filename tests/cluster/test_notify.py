@@ -4,7 +4,7 @@ import contextlib
 import os
 import socket
 
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 
 
 class ManagedCluster(Cluster):
@@ -26,7 +26,7 @@ def main() -> None:
     path = cluster.environment(cluster.members[0])["NOTIFY_SOCKET"]
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
         manager.bind(path)
-        manager.settimeout(120)  # a watchdog
+        manager.settimeout(WATCHDOG_S)  # a watchdog
         fill(path)
         with cluster:  # every member answers by now, so the first attempt has failed
             while (message := manager.recv(4096)) == b"filler":

@@ -9,7 +9,7 @@ import subprocess
 import tarfile
 import threading
 
-from cluster import Cluster, Refused
+from cluster import WATCHDOG_S, Cluster, Refused
 
 
 def written_forms(member):
@@ -50,7 +50,7 @@ class Manager:
     def hear_until(self, words):
         """The first of the messages from here on that has the words in it. The limit is a watchdog."""
         while True:
-            message = self.heard.get(timeout=60)
+            message = self.heard.get(timeout=WATCHDOG_S)
             if words in message:
                 return message.split("\n")
 

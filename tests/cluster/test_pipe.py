@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from typing import IO, Any
 
 import skips
-from cluster import Cluster, free_base_port
+from cluster import WATCHDOG_S, Cluster, free_base_port
 
 NUMBERS = itertools.count()
 
@@ -47,7 +47,7 @@ class Pipe:
         self.cluster.wait_until(lambda: words in self.notes.read_text(), words)
 
     def end(self, status: int) -> str:
-        self.process.communicate(timeout=120)
+        self.process.communicate(timeout=WATCHDOG_S)
         assert self.process.returncode == status, self.notes.read_text()
         return self.notes.read_text()
 
@@ -78,7 +78,7 @@ def a_table_keeps_its_header(cluster: Cluster) -> None:
     pipe.write('"2026-03-01 12:01:00",1,12.6,"NAN"\n"2026-03-01 12:02:00",2,12.6,1.6\n')
     pipe.await_values("1.5", "1.6")
     pipe.process.send_signal(signal.SIGTERM)
-    pipe.process.wait(120)
+    pipe.process.wait(WATCHDOG_S)
     counts = json.loads(pipe.end(0))
     assert (counts["accepted"], counts["other_unit"], counts["reading"]["rows"]) == (2, 3, 6), counts
 
@@ -86,7 +86,7 @@ def a_table_keeps_its_header(cluster: Cluster) -> None:
 def a_choice_that_is_missing_ends_it_before_any_guess(cluster: Cluster) -> None:
     pipe = Pipe(cluster)
     pipe.write('{"battery": 90, "level": 2.1}\n')
-    pipe.process.wait(120)
+    pipe.process.wait(WATCHDOG_S)
     assert "--column value=level" in pipe.end(1)
     assert pipe.items() == []
 

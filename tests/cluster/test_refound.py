@@ -10,7 +10,7 @@ import shutil
 import subprocess
 import sys
 
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 from roster import wait_for_log
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "docs"))
@@ -43,7 +43,7 @@ class Shell:
             env=self.environment,
             capture_output=True,
             text=True,
-            timeout=120,
+            timeout=WATCHDOG_S,
             check=False,
         )
         assert done.returncode == 0, f"{commands}: {done.stdout}{done.stderr}"

@@ -10,7 +10,7 @@ import sys
 import time
 from pathlib import Path
 
-from cluster import Cluster, dice
+from cluster import WATCHDOG_S, Cluster, dice
 from hosts import Host, reported
 from victims import VICTIM
 
@@ -52,7 +52,7 @@ def play(host: Host, chance: random.Random, made: set[str]) -> set[str]:
     for victim in victims:
         time.sleep(chance.expovariate(1 / 0.04))
         victim.kill()
-    owed = {subject for process, subjects in runs if process.wait(120) == 0 for subject in subjects}
+    owed = {subject for process, subjects in runs if process.wait(WATCHDOG_S) == 0 for subject in subjects}
     member.start()
     if chance.random() < 0.8:
         member.cluster.wait_until(lambda: member.cluster.answers(member), "the member answers")

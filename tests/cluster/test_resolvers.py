@@ -24,7 +24,7 @@ from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 
 import skips
 from blocklists import CREDIMUS, ListCase, entries
-from cluster import dice
+from cluster import WATCHDOG_S, dice
 from resolvers import AAAA, UPSTREAM, A, ask, start_upstream
 from rule_lists import LABELS, above
 
@@ -164,7 +164,7 @@ class Resolvers(ListCase):
             server = subprocess.Popen(command, cwd=self.folder, stdout=log, stderr=log)
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
-        deadline = time.monotonic() + 120
+        deadline = time.monotonic() + WATCHDOG_S
         while server.poll() is None and time.monotonic() < deadline:
             try:
                 if (ready or (lambda: ask(self.port, "turns.example", A, 0.5) is None))():

@@ -8,7 +8,7 @@ import signal
 import sqlite3
 import time
 
-from cluster import Cluster, Member, Refused, dice
+from cluster import Cluster, Member, Refused, dice, passes
 
 BLOBS = [
     ("leaf", "bytes"),
@@ -146,9 +146,10 @@ def expect_whole(cluster: Cluster) -> None:
     for member in cluster.members:
         cluster.wait_until(lambda member=member: cluster.answers(member), f"m{member.number} answers")
         cluster.wait_until(
-            lambda member=member: metric(member, "ledger_patrol_ended_seconds") >= since,
+            lambda member=member: passes(member.metrics(), "scrub") > 0,
             f"m{member.number} has looked at its ledger",
         )
+        assert metric(member, "ledger_patrol_ended_seconds") >= since
         cluster.wait_until(
             lambda member=member: metric(member, "ledger_damaged_rows") == 0,
             f"m{member.number} has mended all that it found",

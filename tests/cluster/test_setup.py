@@ -4,6 +4,7 @@ to it. tests/packaging/deploy.py does the same under systemd."""
 import base64
 import contextlib
 import hashlib
+import http.client
 import json
 import os
 import pty
@@ -94,7 +95,7 @@ class Machine:
         seen = json.loads(run("member", "list", self.directory, "--json"))
         return [member["name"] for member in seen["members"]["members"]], seen["proposals"]["proposals"]
 
-    def call(self, token: str, path: str, body: object = None) -> int:
+    def request(self, token: str, path: str, body: object = None) -> http.client.HTTPResponse:
         api = json.loads((self.directory / "config.json").read_text())["api"].replace("0.0.0.0", "127.0.0.1")
         request = urllib.request.Request(
             f"https://{api}{path}",
@@ -102,8 +103,14 @@ class Machine:
             {"Authorization": f"Bearer {token}"},
         )
         tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self.directory / "tls-ca.crt"))
+        return urllib.request.build_opener(urllib.request.ProxyHandler({}), tls).open(request)
+
+    def metrics(self) -> str:
+        return self.request((self.directory / "token").read_text().strip(), "/metrics").read().decode()
+
+    def call(self, token: str, path: str, body: object = None) -> int:
         try:
-            return urllib.request.build_opener(urllib.request.ProxyHandler({}), tls).open(request).status
+            return self.request(token, path, body).status
         except urllib.error.HTTPError as refusal:
             return refusal.code
 

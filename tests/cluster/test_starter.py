@@ -18,7 +18,7 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-from cluster import Cluster, free_base_port
+from cluster import WATCHDOG_S, Cluster, free_base_port
 
 BINARY = os.path.abspath(os.environ["CREDIMUS"])
 PACKAGING = Path(__file__).resolve().parents[2] / "packaging"
@@ -74,7 +74,7 @@ class Machine:
         ours, theirs = pty.openpty()
         os.write(ours, reply.encode())
         command = [BINARY, "setup", "member", *words, "--root", self.root]
-        subprocess.run(command, stdin=theirs, stdout=theirs, stderr=theirs, check=True, timeout=60)
+        subprocess.run(command, stdin=theirs, stdout=theirs, stderr=theirs, check=True, timeout=WATCHDOG_S)
         os.close(theirs)
         said = b""
         with contextlib.suppress(OSError), open(ours, "rb", buffering=0) as terminal:

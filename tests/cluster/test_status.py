@@ -8,7 +8,7 @@ import time
 import urllib.error
 import urllib.request
 
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 
 LIST = "/v1/topics/threats/list"
 
@@ -16,7 +16,7 @@ LIST = "/v1/topics/threats/list"
 def readiness(member: Member) -> tuple[int, list[str]]:
     """Its code and its causes, of which the names of members are no part."""
     try:
-        with urllib.request.urlopen("http://" + member.config["api"] + "/readyz", timeout=60) as reply:
+        with urllib.request.urlopen("http://" + member.config["api"] + "/readyz", timeout=WATCHDOG_S) as reply:
             code, said = reply.status, json.load(reply)
     except urllib.error.HTTPError as refused:
         code, said = refused.code, json.load(refused)
@@ -29,7 +29,7 @@ def stale_since(member: Member, path: str) -> str | None:
     request = urllib.request.Request(
         f"http://{member.config['api']}{path}", headers={"Authorization": f"Bearer {member.token}"}
     )
-    with urllib.request.urlopen(request, timeout=60) as reply:
+    with urllib.request.urlopen(request, timeout=WATCHDOG_S) as reply:
         return reply.getheader("Credimus-Stale-Since")
 
 
@@ -40,7 +40,7 @@ def versions_are_shown(cluster: Cluster, member: Member) -> None:
     assert {status["version"], *(peer["version"] for peer in status["peers"])} == {version}, status
     for more in ((), ("--cluster",)):
         assert cluster.run("status", member.directory, *more).count(f" {version}") == len(cluster.members), more
-    with urllib.request.urlopen("http://" + member.config["api"] + "/metrics", timeout=60) as reply:
+    with urllib.request.urlopen("http://" + member.config["api"] + "/metrics", timeout=WATCHDOG_S) as reply:
         told = [line for line in reply.read().decode().splitlines() if "build_info{" in line]
     assert told == [f'credimus_build_info{{version="{version}"}} 1'] + [
         f'credimus_peer_build_info{{member="{peer["member"]}",name="{peer["name"]}",version="{version}"}} 1'

@@ -7,7 +7,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from cluster import Cluster, Member, Refused
+from cluster import WATCHDOG_S, Cluster, Member, Refused
 from encoded import MEDIA_TYPE, cbor
 
 BINARY = os.environ.get("CREDIMUS", "build/credimus")
@@ -32,7 +32,7 @@ def run(folder: str, text: str, *arguments: str) -> subprocess.CompletedProcess[
     path = Path(folder) / "input"
     path.write_text(text)
     line = [str(path) if argument == "FILE" else argument for argument in arguments]
-    return subprocess.run([BINARY, *line], capture_output=True, text=True, timeout=120)
+    return subprocess.run([BINARY, *line], capture_output=True, text=True, timeout=WATCHDOG_S)
 
 
 def a_station_that_is_off_is_named(cluster: Cluster) -> None:

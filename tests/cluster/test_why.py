@@ -8,7 +8,7 @@ import signal
 import subprocess
 from typing import Any
 
-from cluster import Cluster, Member, Refused
+from cluster import WATCHDOG_S, Cluster, Member, Refused
 
 PAGE = b"<script>alert(1)</script>\n\x1b[2Jsecond line"
 BINARY = bytes(range(256))
@@ -227,7 +227,7 @@ def watch_refuses_what_it_cannot_go_on_from(cluster: Cluster) -> None:
             [cluster.binary, "watch", member.directory, "--position", position],
             stdout=full,
             stderr=subprocess.PIPE,
-            timeout=120,
+            timeout=WATCHDOG_S,
         )
     assert done.returncode == 1 and position.read_text() == kept, done
 

@@ -64,7 +64,7 @@ def strike(cluster: Cluster, chance: random.Random) -> list[str]:
 def all_go_on(cluster: Cluster) -> None:
     cluster.wait_until(lambda: all(cluster.answers(m) for m in cluster.members), "all answer")
     goal = max(m.status()["height"] for m in cluster.members) + 2
-    cluster.wait_until(lambda: all(m.status()["final_height"] > goal for m in cluster.members), "all go on", 300)
+    cluster.wait_until(lambda: all(m.status()["final_height"] > goal for m in cluster.members), "all go on")
 
 
 def hung_node_is_replaced(cluster: Cluster) -> None:

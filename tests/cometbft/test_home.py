@@ -5,7 +5,7 @@ import os
 import shutil
 from pathlib import Path
 
-from cluster import Cluster
+from cluster import WATCHDOG_S, Cluster
 from roster import key_of
 
 
@@ -69,7 +69,7 @@ def failing_node_is_given_up(cluster: Cluster) -> None:
     os.environ["COMETBFT"] = shutil.which("false")
     member.start()
     try:
-        assert member.node.supervisor.wait(120) == 1 and "3 times in a row" in member.node.said()
+        assert member.node.supervisor.wait(WATCHDOG_S) == 1 and "3 times in a row" in member.node.said()
     finally:
         member.kill()
 

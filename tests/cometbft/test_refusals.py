@@ -7,7 +7,7 @@ import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 from group import PROGRAM, check_ledgers, forget_votes, lose_ledger, one_root, open_question, tell, transactions
 from roster import log_of
 
@@ -17,7 +17,7 @@ MIB = 1 << 20
 def turned_away(member: Member, home: Path, words: str) -> None:
     before, said = member.status()["root"], len(log_of(member))
     command = [PROGRAM, "start", "--home", home, "--proxy_app", f"unix://{member.directory}/abci.sock"]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+    done = subprocess.run(command, capture_output=True, text=True, timeout=WATCHDOG_S, check=False)
     assert "Started node" not in done.stdout, done.stdout
     Cluster.wait_until(lambda: words in log_of(member)[said:], f"the member says: {words}")
     assert member.status()["root"] == before

@@ -4,7 +4,7 @@ has no early blocks, so a member that has lost its ledger is too far behind it, 
 import shutil
 import time
 
-from cluster import Cluster, Member
+from cluster import WATCHDOG_S, Cluster, Member
 from group import admit, check_ledgers, lose_ledger, one_root, open_question, tell
 from growth import INTERVAL
 
@@ -57,7 +57,7 @@ def main() -> None:
         check_ledgers(cluster)
         lose_ledger(fifth)
         fifth.start()
-        assert fifth.node.supervisor.wait(120) == 1 and "too far below" in fifth.node.said()
+        assert fifth.node.supervisor.wait(WATCHDOG_S) == 1 and "too far below" in fifth.node.said()
         assert fifth.status()["height"] == 0
         rebuild_both_halves(cluster, fifth)
         cluster.wait_until(lambda: tell(fifth, question, "final") is None, "it takes evidence again")

@@ -12,7 +12,7 @@ import tempfile
 sys.dont_write_bytecode = True
 SOURCE = pathlib.Path(sys.argv[1])
 sys.path[:0] = [str(SOURCE / "tests" / "cluster")]
-from cluster import free_base_port  # pylint: disable=wrong-import-position
+from cluster import WATCHDOG_S, free_base_port  # pylint: disable=wrong-import-position
 
 CREDIMUS = os.environ["CREDIMUS"]
 HOLDS, INVALID, MISUSE, UNEXPECTED = 0, 1, 2, 3
@@ -20,7 +20,7 @@ TITLE = "Is the lamp of Cape Mist lit?"  # of the vectors' verdict
 
 
 def run(*command, **more):
-    return subprocess.run([str(word) for word in command], capture_output=True, text=True, timeout=300, check=False, **more)
+    return subprocess.run([str(word) for word in command], capture_output=True, text=True, timeout=WATCHDOG_S, check=False, **more)
 
 
 def gate(expected, *words):

@@ -21,7 +21,7 @@ class Project(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder)
         # Nothing of the make, Meson or release-check that runs this test gets in.
         self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder), "PYTHONDONTWRITEBYTECODE": "1"}
-        for name in ("install-deps", "one-test", "release-check", "run-tests"):
+        for name in ("install-deps", "one-test", "own-network", "quick-targets", "release-check", "run-tests"):
             self.write(f"scripts/{name}", (ROOT / "scripts" / name).read_text(encoding="utf-8"))
 
     def write(self, name: str, text: str) -> None:

@@ -1,5 +1,6 @@
 """scripts/run-tests under a real Meson: every way to skip is named, and the last line only counts."""
 
+import os
 import re
 import unittest
 
@@ -88,6 +89,32 @@ class RunTests(Project):
         self.configure({"cluster": "open('pipe').read()", "slow": "open('pipe', 'w')"})
         self.call("mkfifo", "build/pipe")
         self.assertEqual(self.ending("--tier", "rest"), ["2 passed, 0 failed, 0 skipped"])
+
+    def test_only_a_test_that_asks_has_a_network_of_its_own(self) -> None:
+        look = "import os, socket\nwith socket.create_server(('127.0.0.1', 0)) as door:\n"
+        look += "    socket.create_connection(door.getsockname())\n"
+        look += "rights = [line for line in open('/proc/self/status') if line.startswith(('Uid', 'CapEff'))]\n"
+        self.configure({"a": look + "print(os.readlink('/proc/self/ns/net'), rights, file=open('seen', 'w'))"})
+
+        def seen(**variables: str) -> list[str]:
+            self.ending(**variables)
+            return self.read("build/seen").split(maxsplit=1)
+
+        shared, own = seen(), seen(OWN_NETWORK="yes")
+        self.assertEqual((shared[0], shared[1]), (os.readlink("/proc/self/ns/net"), own[1]))
+        self.write("refusing/unshare", "#!/bin/sh\nexit 1\n")
+        self.assertEqual(seen(OWN_NETWORK="yes", PATH=f"{self.folder}/refusing:{os.environ['PATH']}"), shared)
+        probe = f"unshare {'-rn' if os.geteuid() else '-n'} ip link set lo up || true"
+        if skips.can_try("a network of its own", self.call("sh", "-c", probe)):
+            self.assertNotEqual(own[0], shared[0])
+
+    def test_the_quick_tier_compiles_no_slow_program(self) -> None:
+        self.write("unit.c", "int main(void) { return 0; }")
+        lines = ["add_languages('c', native: false)"]
+        lines += [f"{name} = executable('{name}', 'unit.c')" for name in ("both", "job", "long", "tool")]
+        lines += ["test('a', both)", "test('b', job, suite: ['cluster', 'main'])"]
+        self.configure({}, "\n".join([*lines, "test('c', long, args: both, suite: ['room', 'slow'])"]))
+        self.assertEqual(self.call("scripts/quick-targets", "build").split(), ["both", "job", "tool"])
 
     def test_what_is_repeated_whole_is_no_longer_named(self) -> None:
         part = "skips.can_try('data', skips.unset('DATA'))"
