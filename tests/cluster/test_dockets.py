@@ -102,14 +102,10 @@ def old_files_change_no_verdict(cluster: Cluster) -> None:
     for member in cluster.members[:3]:
         answer = cast(member, ["day1", "new", "new", "day2"], "c5")
         assert (answer["accepted"], answer["duplicates"] + answer.get("late", 0)) == (1, 3), json.dumps(answer)
-    cluster.wait_until(lambda: last.get(CASES)["sealed"] == len(before) + 1, "the window ends")
-    assert warnings(last)[3] is None
-    for member in cluster.members[:3]:
-        cast(member, ["next"])
-    cluster.wait_until(lambda: warnings(last)[3] == "silent", "it misses a second case")
+    cluster.wait_until(lambda: warnings(last)[3] == "silent", "the window ends")
     assert cast(last, ["new", "newer"])["late"] == 1
     assert warnings(last)[3] is None
-    assert last.get(f"{CASES}?after=0&limit=1000")["cases"][:-2] == before
+    assert last.get(f"{CASES}?after=0&limit=1000")["cases"][:-1] == before
 
 
 with Cluster(4) as group:

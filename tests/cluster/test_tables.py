@@ -163,7 +163,7 @@ def bad_partners_are_named() -> None:
     assert len(ballots) == len(set(map(tuple, ballots))) == 1 + 4 * (DAY + 8)
     assert ["hard", "m3", "", "0"] in ballots and ballots[-2] == [f"day{DAY - 1}", "m2", "mule", "90"]
     adopt(window=0.2, one_in=50)
-    cast(cluster.members[:3], {"stricter": "legit", "second miss": "legit"})
+    cast(cluster.members[:3], {"stricter": "legit"})
     cluster.wait_until(lambda: "m3 cast no ballot" in run("status"), "the silent one is named")
 
 
@@ -171,12 +171,11 @@ def a_table_spans_other_terms_and_members() -> None:
     roster.propose(cluster, cluster.members[:3], 0, change="remove", member="m3")
     cluster.members.pop().kill()
     cast(cluster.members, {"fewer": "legit"})
-    assert table("0")["count"] == DAY + 11
+    assert table("0")["count"] == DAY + 10
     assert "1 case in 20 gets a wrong verdict, if no member lies" in verify("--one-in", "20")
     assert "weakest bound" in verify("--one-in", "50", expect=3)
     table(str(DAY + 8))
-    subjects = [row[0] for row in rows(verify("--one-in", "50", "--format", "csv"))[1:]]
-    assert sorted(subjects[:2]) == ["second miss", "stricter"] and subjects[2:] == ["fewer"], subjects
+    assert [row[0] for row in rows(verify("--one-in", "50", "--format", "csv"))[1:]] == ["stricter", "fewer"]
     assert "107,m3,malicious,90" in run("export", "--topic", "t", "--format", "ballots")
 
 

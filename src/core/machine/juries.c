@@ -117,8 +117,9 @@ void juries_count_misses(struct machine *machine, const struct row *row, uint64_
         if (!roster_has(&machine->membership.roster, m) || row_first_report(row, m, &report)) continue;
         struct juror *juror = juries_juror(machine, row->topic, m);
         juror->missed++;
-        /* One late ballot is no silence: the first miss after a ballot only draws level with it. */
-        bool is_first = machine->setting.rules >= RULES_DOCKETS && juror->missed_us < juror->active_us;
+        /* In a jury that hurries, one late ballot is no silence: the first miss after a ballot only draws level with it. */
+        bool is_first =
+            jury_has_timing(&subjects_topic(machine, row)->terms.jury) && juror->missed_us < juror->active_us;
         juror->missed_us =
             num_max_u64(juror->missed_us, is_first ? num_min_u64(begun_us, juror->active_us) : begun_us);
     }

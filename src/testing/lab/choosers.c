@@ -210,11 +210,13 @@ static const char *choosers_compare(struct choosers_game *patient, const struct 
             return "the early jury has another outcome, or a later one";
         patient->outcome.sooner += early->read[i].turn < patient->read[i].turn;
     }
-    for (uint32_t m = 0; m < patient->script->plan.members; m++)
-        if (memcmp(machine_juror(group_machine(patient->group), slice_of_text(CHOOSERS_TOPIC), m),
-                   machine_juror(group_machine(early->group), slice_of_text(CHOOSERS_TOPIC), m),
-                   sizeof(struct juror)) != 0)
-            return "a member has another record in the early jury";
+    for (uint32_t m = 0; m < patient->script->plan.members; m++) {
+        struct juror waited = *machine_juror(group_machine(patient->group), slice_of_text(CHOOSERS_TOPIC), m);
+        const struct juror *hurried = machine_juror(group_machine(early->group), slice_of_text(CHOOSERS_TOPIC), m);
+        /* A jury without any timing forgives no first miss. */
+        if (patient->script->deadline == 0) waited.missed_us = num_min_u64(waited.missed_us, hurried->missed_us);
+        if (memcmp(&waited, hurried, sizeof waited) != 0) return "a member has another record in the early jury";
+    }
     return early->outcome.rows == patient->outcome.rows ? NULL : "the early jury has other rows";
 }
 
