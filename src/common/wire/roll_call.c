@@ -7,7 +7,8 @@
 
 enum { ROLL_SEAL_FIELDS = 3 };
 
-_Static_assert((int)DOCKET_ENTRY_BYTES_MAX + (int)ROLL_SEAL_BYTES_MAX <= (int)LATER_BYTES_MAX, "both are later fields");
+_Static_assert((int)DOCKET_ENTRY_BYTES_MAX + (int)ROLL_SEAL_BYTES_MAX <= (int)LATER_BYTES_MAX,
+               "both are later fields");
 
 /* Seals. */
 

@@ -39,9 +39,9 @@ struct hash roll_hash_after(const struct roll_seal *seal, const struct docket_en
 
 /* A position among the roll calls of a table, which has one for each row. */
 struct roll_cursor {
-    uint64_t uncalled;    /* rows that come first and have none, since they were sealed under earlier rules */
-    struct slice rest;    /* whole lines */
-    struct slice jurors;  /* the texts of the last one */
+    uint64_t uncalled;   /* rows that come first and have none, since they were sealed under earlier rules */
+    struct slice rest;   /* whole lines */
+    struct slice jurors; /* the texts of the last one */
     struct slice ballots;
 };
 

@@ -198,4 +198,3 @@ void writes_await(struct request *request) {
     if (request->is_answered || waiting_add(request, HTTP_WRITE_WAIT_MS)) return;
     answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
 }
-
