@@ -4,7 +4,9 @@ import json
 import os
 from typing import Any
 
-from cluster import Cluster, Member
+import roster
+from cluster import ENGINE, Cluster, Member
+from test_growth import add
 
 
 def cast(member: Member, subjects: list[str], odds: int = 90) -> dict[str, Any]:
@@ -103,6 +105,21 @@ def the_terms_are_shown_and_taken_back(cluster: Cluster) -> None:
     assert "either" in refusal(cluster, "t", "--early", "--no-early", status=2)
 
 
+def a_newcomer_does_not_take_its_predecessors_ballots_for_its_own(cluster: Cluster) -> None:
+    add(cluster)
+    for member in reversed(cluster.members):
+        cast(member, ["five"])
+    roster.propose(cluster, cluster.members[:4], cluster.members[0].status()["epoch"], change="remove", member="m4")
+    leaver = cluster.members.pop()
+    leaver.kill()
+    os.rename(leaver.directory, f"{leaver.directory}.left")
+    os.remove(f"{leaver.directory}.json")
+    newcomer = add(cluster)
+    cluster.settle()
+    answer = cast(newcomer, ["five"])
+    assert (newcomer.status()["member"], answer.get("late"), answer["duplicates"]) == (4, 1, 0), json.dumps(answer)
+
+
 with Cluster(4, rules=9) as group:
     propose(group, "--kind", "jury", "--one-in", "20")
     service = Reader(group)
@@ -111,3 +128,5 @@ with Cluster(4, rules=9) as group:
     an_early_jury_waits_only_where_it_matters(group, service)
     a_member_is_silent_until_it_votes_however_late(group, service)
     the_terms_are_shown_and_taken_back(group)
+    if ENGINE == "native":  # `add` starts no node of CometBFT
+        a_newcomer_does_not_take_its_predecessors_ballots_for_its_own(group)

@@ -6,6 +6,7 @@
 #include "base/num.h"
 #include "index/docket_search.h"
 #include "index/index.h"
+#include "machine/jury_reads.h"
 #include "machine/topic_reads.h"
 
 /* In one turn of the loop: about ten milliseconds. */
@@ -50,14 +51,26 @@ static bool recall_ballot(struct index *index, const struct question_id *id, str
     return false;
 }
 
+/* A place passes to a newcomer with its lane and its ballots. Only one that came after the jury has to search. */
+static bool recall_is_predecessors(struct index *index, const struct item_tell *tell) {
+    const struct machine *machine = index_machine(index);
+    struct index_question question;
+    struct machine_topic topic;
+    if (machine_find_topic(machine, tell->subject.topic, &topic) != STATUS_OK) return false;
+    const uint64_t since = machine_juror(machine, topic.record.name, index->self)->since_height;
+    return since > topic.record.caseload.since_height && index_look(index, &tell->question, &question) &&
+           record_belief_is_case(&question.belief) && question.belief.is_closed &&
+           question.belief.verdict_height < since;
+}
+
 enum dedup_answer recall_find(struct index *index, const struct hashed_item *hashed, struct dedup_place *ret_place) {
     const struct item_tell *tell = &hashed->item->tell;
     enum dedup_answer answer = dedup_find(&index->dedup, hashed, ret_place);
     struct docket_ballot ballot;
     struct replica_lane lane;
-    if (answer != DEDUP_UNKNOWN || hashed->item->kind != ITEM_TELL || !tell->is_value ||
-        !recall_ballot(index, &tell->question, &ballot))
-        return answer;
+    if (hashed->item->kind != ITEM_TELL || !tell->is_value) return answer;
+    if (recall_is_predecessors(index, tell)) return DEDUP_UNKNOWN;
+    if (answer != DEDUP_UNKNOWN || !recall_ballot(index, &tell->question, &ballot)) return answer;
     replica_lane(index_replica(index), index->self, &lane);
     *ret_place = (struct dedup_place){lane.committed_seq, 0};
     return ballot.vote == tell->loglik[0] && ballot.odds == tell->odds ? DEDUP_SAME : DEDUP_DIFFERENT;
