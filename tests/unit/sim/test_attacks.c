@@ -18,6 +18,8 @@ static struct sim_report attacks_test_run(const char *attack, uint32_t members, 
                                 .byzantine = byzantine,
                                 .attack = attack,
                                 .run_us = 12000000};
+    /* Challenges come by the blocks' hashes, and a short run may have none. */
+    if (strcmp(attack, "perjurer") == 0) config.run_us *= 5;
     struct sim_report report;
     bool good = sim_run(&config, memory_disk(), &report);
     if (!good)
