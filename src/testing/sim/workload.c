@@ -180,7 +180,7 @@ static enum status workload_ask_trimmed(struct sim *sim, uint32_t member, const 
     item.ask.is_ownerless = machine_roster(machine)->rules >= RULES_OWNERLESS && item.ask.decide_at % 2 == 0;
     if (item.ask.is_ownerless) ownerless_commitment(machine, &item.ask.commitment);
     /* It lapses after ten deadlines: in time for the world to fall idle, and sometimes amid the work. */
-    if (item.ask.is_ownerless && sim->config.rules + sim->config.upgrades >= RULES_LAPSING)
+    if (item.ask.is_ownerless && (sim->config.rules >= RULES_LAPSING || sim->config.upgrades))
         item.ask.deadline_us /= item.ask.decide_at % 3 == 0 ? 100 : 10;
     return sim_submit(sim, member, &item);
 }
