@@ -28,6 +28,7 @@ struct modelled_question {
     struct item_ask ask; /* without its texts */
     uint64_t deadline_us;
     uint64_t quiet_us; /* since the ask, the last report, or the move to rules with lapsing */
+    bool is_answered;  /* by a third or more, at some time */
     bool is_watched;   /* it has seen a block under those rules */
     uint32_t asker;
     uint32_t heads;
@@ -204,11 +205,12 @@ static struct modelled_report *modelled_report_of(const struct modelled_question
 /* Without an owner, it runs from when a third or more have reports. */
 static void modelled_start_deadline(struct modelled_question *question, uint64_t now_us) {
     struct member_set reporters = {{0}};
-    if (!question->ask.is_ownerless || question->ask.deadline_us == 0 || question->deadline_us != UINT64_MAX) return;
+    if (!question->ask.is_ownerless || question->is_answered) return;
     for (size_t i = 0; i < question->count; i++)
         if (!question->reports[i].is_retracted && question->is_asked[question->reports[i].member])
             member_set_add(&reporters, question->reports[i].member);
-    if (3 * member_set_count(&reporters) >= question->heads)
+    question->is_answered = 3 * member_set_count(&reporters) >= question->heads;
+    if (question->is_answered && question->ask.deadline_us > 0)
         question->deadline_us = now_us + question->ask.deadline_us;
 }
 
@@ -267,11 +269,12 @@ void sim_trimmed_executed(void *context, uint32_t member, uint64_t seq, const st
     for (uint32_t i = 0; i < count; i++) modelled_execute(context, member, &items[i]);
 }
 
-/* No run is long enough for a question without a deadline. */
+/* Without a deadline it takes a year, which passes if only liars have dated the first blocks. */
 static bool modelled_has_lapsed(const struct modelled_question *question, const struct machine *machine) {
-    return question->is_watched && question->ask.is_ownerless && question->ask.deadline_us > 0 &&
-           question->deadline_us == UINT64_MAX &&
-           (machine_time_us(machine) - question->quiet_us) / 10 >= question->ask.deadline_us;
+    const uint64_t year_us = UINT64_C(365) * 86400 * 1000000,
+                   quiet_us = machine_time_us(machine) - question->quiet_us;
+    return question->is_watched && question->ask.is_ownerless && !question->is_answered &&
+           (question->ask.deadline_us > 0 ? quiet_us / 10 >= question->ask.deadline_us : quiet_us >= year_us);
 }
 
 static void modelled_check(struct sim_member *body, const struct machine_change *change) {
