@@ -68,10 +68,6 @@ void caseload_on_ballot(struct machine *machine, const struct row *row, uint32_t
 
 /* Time. */
 
-static uint32_t caseload_quorum(const struct machine *machine) {
-    return quorum_size(machine->setting.context.heads, machine->membership.roster.threshold);
-}
-
 /* The members with weight. */
 struct turnout {
     uint32_t voted, awaited;
@@ -88,7 +84,7 @@ static struct turnout caseload_turnout(const struct machine *machine, const stru
 /* Newcomers may never see a case that began before them, so the quorum of that time is enough for its window. */
 static void caseload_start_clock(const struct machine *machine, const struct row *row, uint32_t voted,
                                  struct case_clock *clock) {
-    uint32_t least = quorum_minority(machine->setting.context.heads) + 1, quorum = caseload_quorum(machine);
+    uint32_t least = quorum_minority(machine->setting.context.heads) + 1, quorum = rounds_quorum(machine);
     if (clock->stage == CASE_NAMED) {
         if (voted < least) return;
         *clock = (struct case_clock){
@@ -199,7 +195,7 @@ static bool caseload_is_ripe(const struct case_file *file, struct turnout turnou
     const struct machine *machine = file->machine;
     if (file->extra.until_us == 0 || file->ports == NULL) return false;
     if (file->extra.until_us <= machine->setting.now_us) return true;
-    if (turnout.voted < caseload_quorum(machine)) return false;
+    if (turnout.voted < rounds_quorum(machine)) return false;
     if (turnout.awaited == 0) return true;
     return file->topic->shown.record.terms.jury.is_early &&
            (PLANTED_BUG(EARLY_AT_ANY_QUORUM) || juries_is_settled(machine, file->row, turnout.awaited));
@@ -220,7 +216,7 @@ static void caseload_settle_open(struct case_file *file, bool has_new_record) {
         caseload_date(file);
         caseload_forget(file);
     } else if (caseload_is_ripe(file, turnout)) {
-        caseload_seal(file, turnout.voted >= caseload_quorum(machine));
+        caseload_seal(file, turnout.voted >= rounds_quorum(machine));
     } else {
         if (has_new_record) caseload_date(file);
         caseload_keep(file, has_new_record);

@@ -51,7 +51,7 @@ bool juries_collect(struct machine *machine, const struct row *row) {
         first_us = num_min_u64(first_us, ballot.cast_us);
         are_present = are_present && roster_has(roster, ballot.member);
     }
-    if (count == 0 || count >= quorum_size(machine->setting.context.heads, roster->threshold)) return false;
+    if (count == 0 || count >= rounds_quorum(machine)) return false;
     uint64_t due_us = subjects_after(first_us, topic->shown.record.terms.lifetime_us);
     return are_present && !topic->is_ending && row_height(row) >= topic->shown.record.height &&
            row->leaf.head.due_us == due_us && due_us > machine->setting.now_us;

@@ -114,9 +114,13 @@ enum status rounds_check_loaded(const struct topic_terms *terms, const struct ro
 
 /* Beliefs. */
 
+uint32_t rounds_quorum(const struct machine *machine) {
+    return quorum_size(machine->setting.context.heads, machine->membership.roster.threshold);
+}
+
 static struct question_context rounds_context(const struct machine *machine) {
     struct question_context context = machine->setting.context;
-    context.quorum = quorum_size(context.heads, machine->membership.roster.threshold);
+    context.quorum = rounds_quorum(machine);
     return context;
 }
 

@@ -35,6 +35,7 @@ void rounds_fill_report(const struct topic_terms *terms, const struct item_tell 
 enum status rounds_check_loaded(const struct topic_terms *terms, const struct row *row,
                                 const struct record_belief *belief, const struct row_extra *extra) MUST_USE;
 
+uint32_t rounds_quorum(const struct machine *machine);
 void rounds_read(const struct machine *machine, const struct row *row, const struct row_extra *extra,
                  struct machine_round *ret_round);
 /* Brings the numbers of an open round's belief up to date. Returns whether they would make a verdict. A calibrated
