@@ -10,7 +10,7 @@
 #include "http/joining.h"
 #include "http/state.h"
 
-const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";
+static const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";
 
 void writes_answer_cut_short(struct request *request) {
     const struct submission *s = &request->submission;
@@ -184,6 +184,11 @@ void writes_resume(struct request *request) {
     }
 }
 
+void writes_hold(struct request *request) {
+    if (request->is_answered || waiting_add(request, HTTP_WRITE_WAIT_MS)) return;
+    answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
+}
+
 /* A repetition may have nothing to wait for. */
 void writes_await(struct request *request) {
     struct replica_lane lane;
@@ -195,6 +200,5 @@ void writes_await(struct request *request) {
         s->height = machine_height(http_machine(request->http));
     }
     if (s->accepted == 0) writes_resume(request);
-    if (request->is_answered || waiting_add(request, HTTP_WRITE_WAIT_MS)) return;
-    answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
+    writes_hold(request);
 }

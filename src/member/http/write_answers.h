@@ -4,8 +4,8 @@
 
 struct request;
 
-extern const char writes_not_durable[];
-
+/* Lets the request wait, unless it is answered already or too many wait. */
+void writes_hold(struct request *request);
 /* Answers now, or once the acknowledgement is reached. */
 void writes_await(struct request *request);
 /* For a list that one of its items has ended. */

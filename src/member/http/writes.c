@@ -560,8 +560,7 @@ static void submit_one_question(struct request *request) {
     }
     told_backend(request);
     writes_resume(request);
-    if (request->is_answered || waiting_add(request, HTTP_WRITE_WAIT_MS)) return;
-    answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
+    writes_hold(request);
 }
 
 /* Reveals and closing families: these take no body. */
@@ -628,7 +627,7 @@ static void submit_one_named(struct request *request, enum item_kind kind) {
         return;
     }
     told_backend(request);
-    if (!waiting_add(request, HTTP_WRITE_WAIT_MS)) answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
+    writes_hold(request);
 }
 
 /* Proposals. */
