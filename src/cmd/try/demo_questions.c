@@ -65,12 +65,14 @@ static void strongest_lie(char ret_text[NAT_BYTES]) {
     (void)snprintf(ret_text, NAT_BYTES, "-%lld", (long long)(ITEM_LIMIT_QUANTA / QUANTA_PER_NAT));
 }
 
-static bool story_teller_knows(struct demo *demo) {
-    json_t *belief = demo_look_at_question(demo, demo->teller, "committed");
+static bool story_knows_question(struct demo *demo, uint32_t place) {
+    json_t *belief = demo_look_at_question(demo, place, "committed");
     bool knows = reply_text(belief, "question", NULL) != NULL;
     json_decref(belief);
     return knows;
 }
+
+static bool story_teller_knows(struct demo *demo) { return story_knows_question(demo, demo->teller); }
 
 /* The member may be a block behind the one that asked. */
 int demo_report(struct demo *demo, uint32_t member, json_t *body) {
@@ -156,23 +158,19 @@ static int fork_known(struct demo *demo, uint32_t member) {
     return found;
 }
 
-/* Where m0 or its copy would sign next, as a new reference; NULL while it would not. */
-static json_t *story_open_lane(struct demo *demo, uint32_t place) {
-    json_t *status = demo_status(demo, place);
-    bool is_open =
-        json_is_false(json_object_get(status, "recovering")) && json_is_false(json_object_get(status, "lane_closed"));
-    json_t *lane = is_open ? json_incref(json_array_get(json_object_get(status, "lanes"), GUILTY)) : NULL;
-    json_decref(status);
-    return lane;
+/* The position after which m0 or its copy would sign a report at once; -1 while it would not. A process that has just started first
+ * asks the others what it has signed, which its reports show and its status does not. */
+static long long story_lane_end(struct demo *demo, uint32_t place) {
+    json_t *own = demo_try(demo, place, "/v1/topics/" TOPIC_THREATS "/reports", NULL);
+    bool would_sign = json_is_false(json_object_get(own, "recovering")) && story_knows_question(demo, place);
+    long long end = would_sign ? reply_whole(own, "submitted_seq") : -1;
+    json_decref(own);
+    return end;
 }
 
 static bool both_would_sign_one_position(struct demo *demo) {
-    json_t *original = story_open_lane(demo, GUILTY);
-    json_t *copy = story_open_lane(demo, DEMO_COPY);
-    bool same = original != NULL && copy != NULL && reply_whole(original, "seq") == reply_whole(copy, "seq");
-    json_decref(original);
-    json_decref(copy);
-    return same;
+    long long end = story_lane_end(demo, GUILTY);
+    return end >= 0 && end == story_lane_end(demo, DEMO_COPY);
 }
 
 /* A member that has ended is reported by the next wait. */
