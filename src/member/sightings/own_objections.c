@@ -252,36 +252,14 @@ static void own_objections_follow(struct fleet *fleet) {
     all->changes++;
     all->soonest_s = 0;
     sha256_of(slice_of_text(OBSERVATION_UNBLOCK), &all->tag);
-    for (size_t i = 0; i < all->count; i++) all->at[i]->stated = (struct objection_terms){0};
+    for (size_t i = 0; i < all->count; i++) {
+        all->at[i]->stated = (struct objection_terms){0};
+        all->at[i]->told_us = 0;
+    }
     machine_subjects_each(fleet_machine(fleet), NULL, own_objections_hear_row, fleet);
     /* The file does not say which report came before a word, so in doubt the word is submitted again. */
     for (size_t i = 0; is_first && i < all->count; i++)
         own_objection_await_report(all->at[i], all->at[i]->earliest_us);
-}
-
-/* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
-static void own_objections_await_moved(struct fleet *fleet, const struct item *item) {
-    const struct item_subject *name = item_subject_of(item);
-    size_t at;
-    if (name == NULL || !own_objections_seek(&fleet->objections, name, &at)) return;
-    struct own_objection *objection = fleet->objections.at[at];
-    objection->awaits_lane = true;
-    objection->submit_ms = num_min_u64(objection->submit_ms, fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS);
-}
-
-void own_objections_on_event(struct fleet *fleet, const struct replica_event *event) {
-    struct own_objections *all = &fleet->objections;
-    uint64_t index;
-    if (!all->follows_state) return;
-    if (event->kind == EVENT_ITEM_MOVED && event->status == STATUS_OK)
-        own_objections_await_moved(fleet, event->moved->item);
-    if (event->kind == EVENT_EXECUTED && event->height == all->height + 1) all->height++;
-    if (event->kind != EVENT_BELIEF || event->change->belief->topic.bytes == 0) return;
-    const struct record_belief *belief = event->change->belief;
-    bool is_there = machine_find_question(fleet_machine(fleet), &belief->question, &index) == STATUS_OK &&
-                    machine_is_subject(index);
-    own_objections_hear(fleet, &(struct item_subject){belief->topic, belief->about.subject},
-                        is_there ? own_objections_stated(fleet, index, &all->tag) : (struct stated_objection){0});
 }
 
 /* Ends come by the member's clock, since a halted group ends nothing. */
@@ -456,10 +434,78 @@ enum status own_objections_say_partner(struct fleet *fleet, const struct item_su
 
 enum status own_objections_retract(struct fleet *fleet, const struct item_subject *subject,
                                    struct refusal *ret_refusal) {
+    struct replica_status replica;
+    replica_status(fleet_replica(fleet), &replica);
+    /* It would be taken for a word from an old copy of the queue. */
+    if ((replica.is_asking || replica.lane_closed || fleet->objections.doubts_queue) &&
+        own_objections_stands(fleet, subject))
+        return own_objections_say(fleet, subject, NULL, ret_refusal);
     own_objections_load(fleet);
     const struct own_objection *objection = own_objections_find(&fleet->objections, subject);
     if (objection == NULL || !objection->is_pending || objection->wanted.until_s == 0) return STATUS_OK;
     return own_objections_say(fleet, subject, NULL, ret_refusal);
+}
+
+/* Events. */
+
+/* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
+static void own_objections_await_moved(struct fleet *fleet, const struct item *item) {
+    const struct item_subject *name = item_subject_of(item);
+    size_t at;
+    if (name == NULL || !own_objections_seek(&fleet->objections, name, &at)) return;
+    struct own_objection *objection = fleet->objections.at[at];
+    objection->awaits_lane = true;
+    objection->submit_ms = num_min_u64(objection->submit_ms, fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS);
+}
+
+static bool own_objections_was_undone(struct fleet *fleet, const struct item_subject *name) {
+    struct subject subject;
+    subject_of(name->text, &subject);
+    own_memory_look(fleet);
+    return override_set_find(&fleet->memory.sets[OVERRIDE_UNDONE], &subject) != NULL;
+}
+
+/* An old copy of the ledger may queue a word that was sent long ago. If none is pending, the state has the owner's last one, which is
+ * said again behind it. In doubt an objection stays, so it is withdrawn only if the member remembers an undo. */
+static void own_objections_overrule_queued(void *context, struct replica_place place, struct slice bytes) {
+    struct fleet *fleet = context;
+    struct reader reader = reader_of(bytes);
+    struct refusal refusal;
+    struct item item;
+    (void)place;
+    if (item_take(&reader, &item, NULL) != STATUS_OK) return;
+    const struct item_subject *name = item_subject_of(&item);
+    const bool objects = item.kind == ITEM_TELL;
+    if (name == NULL ||
+        !slice_equal(objects ? item.tell.observation : item.retract.observation, slice_of_text(OBSERVATION_UNBLOCK)))
+        return;
+    const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
+    const struct objection_terms last = known != NULL ? known->stated : (struct objection_terms){0};
+    const bool is_stale = (known == NULL || !known->is_pending) && objects != (last.until_s > 0) &&
+                          (!objects || own_objections_was_undone(fleet, name));
+    if (is_stale && own_objections_say_soon(fleet, name, &last, &refusal) != STATUS_OK)
+        node_log(LOG_ERROR, "%s", refusal.detail);
+    own_objections_await_moved(fleet, &item);
+}
+
+void own_objections_on_event(struct fleet *fleet, const struct replica_event *event) {
+    struct own_objections *all = &fleet->objections;
+    uint64_t index;
+    all->doubts_queue |= event->kind == EVENT_LANE;
+    if (event->kind == EVENT_QUEUE_LEAVES && all->doubts_queue) {
+        all->doubts_queue = false;
+        replica_each_waiting(fleet_replica(fleet), own_objections_overrule_queued, fleet);
+    }
+    if (!all->follows_state) return;
+    if (event->kind == EVENT_ITEM_MOVED && event->status == STATUS_OK)
+        own_objections_await_moved(fleet, event->moved->item);
+    if (event->kind == EVENT_EXECUTED && event->height == all->height + 1) all->height++;
+    if (event->kind != EVENT_BELIEF || event->change->belief->topic.bytes == 0) return;
+    const struct record_belief *belief = event->change->belief;
+    bool is_there = machine_find_question(fleet_machine(fleet), &belief->question, &index) == STATUS_OK &&
+                    machine_is_subject(index);
+    own_objections_hear(fleet, &(struct item_subject){belief->topic, belief->about.subject},
+                        is_there ? own_objections_stated(fleet, index, &all->tag) : (struct stated_objection){0});
 }
 
 /* Work. */
@@ -516,6 +562,8 @@ void own_objections_work(struct fleet *fleet) {
     struct refusal refusal;
     bool has_settled = false;
     own_objections_load(fleet);
+    replica_status(fleet_replica(fleet), &status);
+    all->doubts_queue = status.lane_closed || (all->doubts_queue && status.waiting > 0);
     if (all->count == 0) return;
     (void)own_objections_all(fleet);
     own_objections_mind_lane(fleet, &status);
@@ -528,7 +576,7 @@ void own_objections_work(struct fleet *fleet) {
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
         if (!objection->is_pending) continue;
-        if (own_objection_is_stated(objection) && (is_idle || !objection->awaits_lane)) {
+        if (own_objection_is_stated(objection) && (is_idle || !(objection->awaits_lane || all->doubts_queue))) {
             objection->is_pending = false;
             own_objections_note_change(fleet, objection);
             has_settled = true;

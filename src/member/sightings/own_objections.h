@@ -31,7 +31,7 @@ struct own_objection {
     struct objection_terms wanted; /* while it is pending */
     bool is_pending;
     bool awaits_lane;     /* an earlier word on it may still be on its way to the state */
-    uint64_t told_us;     /* the block time of `stated`; it may outlast that, since a new report is later anyway */
+    uint64_t told_us;     /* the block time of `stated` */
     uint64_t earliest_us; /* a report with an earlier block time is not `wanted` */
     uint64_t submit_ms;   /* monotonic; when the member submits it itself */
     char topic[TOPIC_NAME_BYTES_MAX + 1];
@@ -45,6 +45,7 @@ struct own_objections {
     bool is_loaded;     /* the file */
     bool follows_state; /* from the first question on */
     bool lacks_past;    /* the state may lack reports that came before the pending words */
+    bool doubts_queue;  /* it may be that of an old copy of the ledger */
     uint64_t height;    /* up to which every change of the state was heard of */
     uint64_t changes;   /* grows whenever the standing objections may have changed */
     struct hash tag;    /* of the observation */

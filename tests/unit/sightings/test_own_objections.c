@@ -217,6 +217,97 @@ static void it_is_repeated_with_a_lost_ledger_and_a_slow_clock_then_it_waits_for
     cluster_free(cluster);
 }
 
+static struct fleet listener;
+
+static void listener_on_event(void *node, const struct replica_event *event) {
+    if (port_replica(node) != NULL) own_objections_on_event(&listener, event);
+}
+
+static void submit_word(struct test_cluster *cluster, const struct item_subject *name, bool objects) {
+    const struct slice observation = slice_of_text(OBSERVATION_UNBLOCK);
+    struct question_id id;
+    assert_int_equal(machine_subject_id(fleet_machine(&listener), name, &id), STATUS_OK);
+    const struct item objection = {.kind = ITEM_TELL,
+                                   .tell = {.question = id,
+                                            .subject = *name,
+                                            .observation = observation,
+                                            .loglik_count = 1,
+                                            .loglik = {-ITEM_LIMIT_QUANTA}}};
+    const struct item withdrawal = {.kind = ITEM_RETRACT, .retract = {id, observation, *name}};
+    assert_int_equal(cluster_submit(cluster, 0, objects ? &objection : &withdrawal, slice_of(NULL, 0)), STATUS_OK);
+}
+
+static bool stands(const struct item_subject *name) {
+    const struct own_objection *found = own_objections_find(own_objections_all(&listener), name);
+    return found != NULL && own_objection_terms(found)->until_s > 0;
+}
+
+enum queued { OLD_OBJECTION, NEW_OBJECTION, OLD_WITHDRAWAL, NEW_WITHDRAWAL };
+
+/* An old word is in the queue without the fleet having heard of it, as in an old copy of the ledger. */
+static void expect_the_last_word_after_a_recovery(enum queued queued) {
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    const bool objects = queued <= NEW_OBJECTION, must_stand = queued == NEW_OBJECTION || queued == OLD_WITHDRAWAL;
+    struct test_cluster *cluster = start(&listener);
+    struct replica_ports ports = cluster_ports(cluster->nodes);
+    struct refusal refusal;
+    struct subject subject;
+    subject_of(name.text, &subject);
+    if (queued == OLD_OBJECTION) own_memory_undo(&listener, &subject);
+    if (!objects) submit_word(cluster, &name, true);
+    cluster_run(cluster, SECOND_US);
+
+    ports.event = listener_on_event;
+    cluster_crash(cluster, 0);
+    cluster->nodes[0].ports = &ports;
+    cluster_start(cluster, 0, MEMORY_LOST);
+    if (queued == NEW_WITHDRAWAL) assert_int_equal(own_objections_retract(&listener, &name, &refusal), STATUS_OK);
+    submit_word(cluster, &name, objects);
+    for (int tick = 0; tick < 1000; tick++) {
+        work(cluster, &listener, 1, SECOND_US / 100);
+        if (queued != NEW_OBJECTION) assert_int_equal(stands(&name), must_stand);
+    }
+    assert_true(lane_is_idle(&listener));
+    assert_int_equal(own_objections_all(&listener)->count, must_stand);
+    if (must_stand) assert_false(find(&listener, &name)->is_pending);
+    own_objections_free(&listener.objections);
+    own_memory_free(&listener.memory);
+    cluster_free(cluster);
+}
+
+static void an_old_queue_has_an_objection_that_was_undone_then_it_stays_undone(void **state) {
+    (void)state;
+    expect_the_last_word_after_a_recovery(OLD_OBJECTION);
+    expect_the_last_word_after_a_recovery(NEW_OBJECTION);
+}
+
+static void an_old_queue_has_a_withdrawal_then_a_later_objection_stays(void **state) {
+    (void)state;
+    expect_the_last_word_after_a_recovery(OLD_WITHDRAWAL);
+    expect_the_last_word_after_a_recovery(NEW_WITHDRAWAL);
+}
+
+static void an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    struct refusal refusal;
+    submit_word(cluster, &name, true);
+    cluster->nodes[0].clock_us = -SECOND_US;
+    const uint64_t said_s = object(&listener, &name);
+    work(cluster, &listener, 3, SECOND_US);
+    assert_false(find(&listener, &name)->is_pending);
+    assert_true(find(&listener, &name)->stated.since_s >= said_s);
+
+    /* A report's time goes with it, also where no event tells of that. */
+    assert_int_equal(own_objections_say(&listener, &name, NULL, &refusal), STATUS_OK);
+    submit_word(cluster, &name, false);
+    cluster_run(cluster, 3 * (uint64_t)SECOND_US);
+    assert_int_equal(find(&listener, &name)->told_us, 0);
+    own_objections_free(&listener.objections);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_withdrawal_returns_behind_an_objection_then_the_objection_is_made_again),
@@ -227,6 +318,9 @@ int main(void) {
         cmocka_unit_test(it_is_repeated_with_a_wrong_clock_then_it_waits_for_its_own_report),
         cmocka_unit_test(it_is_repeated_before_a_restart_then_it_waits_for_its_own_report),
         cmocka_unit_test(it_is_repeated_with_a_lost_ledger_and_a_slow_clock_then_it_waits_for_its_own_report),
+        cmocka_unit_test(an_old_queue_has_an_objection_that_was_undone_then_it_stays_undone),
+        cmocka_unit_test(an_old_queue_has_a_withdrawal_then_a_later_objection_stays),
+        cmocka_unit_test(an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
