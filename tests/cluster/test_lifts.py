@@ -107,6 +107,10 @@ def a_halted_group() -> None:
 
 
 def unblock_waits_for_the_hosts() -> None:
+    def allow(subject: str) -> str:
+        command = [cluster.binary, "allow", member.directory, "--add", subject]
+        return subprocess.run(command, capture_output=True, text=True, check=True).stderr
+
     def unblock(subject: str) -> str:
         command = [cluster.binary, "unblock", member.directory, subject]
         return subprocess.run(command, capture_output=True, text=True, check=True).stderr
@@ -125,6 +129,18 @@ def unblock_waits_for_the_hosts() -> None:
             said = unblock(OTHER)
         host.process.send_signal(signal.SIGCONT)
         assert "STILL DROPPED on web" in said, said
+
+        # So does an entry of the allow list, which needs no running member.
+        catch_up(host, web, "203.0.113.1")
+        host.process.send_signal(signal.SIGSTOP)
+        with clock.hurried():
+            said = allow("203.0.113.1")
+        host.process.send_signal(signal.SIGCONT)
+        assert "STILL DROPPED on web" in said, said
+        cluster.wait_until(lambda: allow("203.0.113.1") == "", "the host confirms it")
+        assert "203.0.113.1" not in host.listed()
+        member.kill()
+        assert allow("203.0.113.2") == ""
 
 
 def an_older_host_is_asked_again() -> None:

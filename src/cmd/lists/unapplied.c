@@ -50,8 +50,9 @@ static json_t *unapplied_ask(struct client *client, const char *path, struct sli
     return value;
 }
 
-/* A question that fails leaves the last answer standing. */
-json_t *unapplied_await(struct client *client, const char *topic, struct slice lines, uint64_t wait_ms) {
+/* A question that fails leaves the last answer standing. The state "older" is about the last lift, and says nothing of an override. */
+json_t *unapplied_await(struct client *client, const char *topic, struct slice lines, enum unapplied_word word,
+                        uint64_t wait_ms) {
     char path[128];
     uint64_t until_ms = client_now_ms() + wait_ms;
     unsigned pause_ms = 0;
@@ -62,8 +63,13 @@ json_t *unapplied_await(struct client *client, const char *topic, struct slice l
         if (newer != NULL) json_decref(hosts);
         if (newer != NULL) hosts = newer;
         may_follow = hosts == NULL;
-        for (size_t i = 0; i < json_array_size(hosts); i++)
-            may_follow |= unapplied_state_of(json_array_get(hosts, i))->may_pass;
+        for (size_t i = json_array_size(hosts); i-- > 0;) {
+            const json_t *host = json_array_get(hosts, i);
+            if (word == UNAPPLIED_OVERRIDE && strcmp(reply_text(host, "state", ""), "older") == 0)
+                (void)json_array_remove(hosts, i);
+            else
+                may_follow |= unapplied_state_of(host)->may_pass;
+        }
     }
     if (hosts == NULL) return json_pack("[{s:s, s:s}]", "host", "any host", "state", "unknown");
     return json_is_array(hosts) ? hosts : NULL;

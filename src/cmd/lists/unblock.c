@@ -102,17 +102,13 @@ static void unblock_print_hosts(const struct unblocking *run) {
     (void)fputs(" To let an address of your own through for good, use `credimus allow --add`.\n", stderr);
 }
 
-/* A host that loses power before it has stored the objection would drop the subject again. The state "older" is about
- * the last lift, and says nothing of an objection. */
+/* A host that loses power before it has stored the objection would drop the subject again. */
 static void unblock_await_hosts(const struct unblocking *run) {
     enum { UNBLOCK_WAIT_MS = 5000 };
     if (!unblock_own_is(run, "has_hosts") || option_given(run->invocation, OPTION_UNDO)) return;
     client_set_timeout(run->client, UNBLOCK_WAIT_MS / 1000);
-    json_t *hosts =
-        unapplied_await(run->client, run->name, slice_of_text(reply_text(run->own, "subject", "")), UNBLOCK_WAIT_MS);
-    for (size_t i = json_array_size(hosts); i-- > 0;)
-        if (strcmp(reply_text(json_array_get(hosts, i), "state", ""), "older") == 0)
-            (void)json_array_remove(hosts, i);
+    json_t *hosts = unapplied_await(run->client, run->name, slice_of_text(reply_text(run->own, "subject", "")),
+                                    UNAPPLIED_OVERRIDE, UNBLOCK_WAIT_MS);
     unapplied_print(stderr, hosts, "credimus unblock: it may be STILL DROPPED on ");
     json_decref(hosts);
 }

@@ -245,7 +245,7 @@ static int why_ask_hosts(struct ban_inquiry *inquiry, json_t **answer) {
     int code = inquiry_ask(inquiry, asked, &answers);
     if (code == COMMAND_DONE && json_object_get(json_array_get(answers, 0), "unapplied") != NULL) {
         json_decref(answers);
-        json_decref(unapplied_await(inquiry->client, inquiry->topic, asked, WHY_HOSTS_WAIT_MS));
+        json_decref(unapplied_await(inquiry->client, inquiry->topic, asked, UNAPPLIED_LIFT, WHY_HOSTS_WAIT_MS));
         code = inquiry_ask(inquiry, asked, &answers);
     }
     if (code != COMMAND_DONE) return code;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/num.h"
 #include "cmd/client/client.h"
 #include "cmd/lists/allow.h"
 #include "cmd/lists/unapplied.h"
@@ -235,6 +236,26 @@ static int allow_put(const struct invocation *invocation, struct allow_entry *en
     return allow_end(&change, code);
 }
 
+/* A member that does not run has no hosts to wait for. The wait takes little of a short entry's time. A script that wants JSON may
+ * read both streams. */
+static void allow_await_hosts(const struct invocation *invocation, const char *subject, uint64_t for_us) {
+    enum { ALLOW_WAIT_MS = 5000, ALLOW_WAIT_SHARE = 10 };
+    uint64_t wait_ms = for_us > 0 ? num_min_u64(ALLOW_WAIT_MS, for_us / 1000 / ALLOW_WAIT_SHARE + 10) : ALLOW_WAIT_MS;
+    struct client *client = client_try(invocation, invocation->arguments[0]);
+    if (client == NULL) return;
+    (void)fflush(stdout);
+    client_set_timeout(client, ALLOW_WAIT_MS / 1000);
+    json_t *topic = client_peek(client, "/v1/topics/" TOPIC_THREATS);
+    json_t *hosts = topic != NULL
+                        ? unapplied_await(client, TOPIC_THREATS, slice_of_text(subject), UNAPPLIED_OVERRIDE, wait_ms)
+                        : NULL;
+    if (!invocation->json || isatty(STDERR_FILENO))
+        unapplied_print(stderr, hosts, "credimus allow: it may be STILL DROPPED on ");
+    json_decref(hosts);
+    json_decref(topic);
+    client_close(client);
+}
+
 static int allow_add(const struct invocation *invocation) {
     const char *length = option_text(invocation, OPTION_FOR, NULL);
     struct allow_book draft = {0};
@@ -248,7 +269,10 @@ static int allow_add(const struct invocation *invocation) {
     entry->since_s = allow_now_s();
     entry->until_s = for_us == 0 ? 0 : (command_wall_us() + for_us + 999999) / 1000000;
     code = (typed.origin == ALLOW_FROM_OWNER ? allow_fill_fixed : allow_fill_asked)(invocation, entry);
+    /* A host gets an entry whole, so one of its networks stands for it. */
+    if (entry->covers.networks.count > 0) prefix_text(&entry->covers.networks.at[0], typed.text);
     if (code == COMMAND_DONE) code = allow_put(invocation, entry);
+    if (code == COMMAND_DONE) allow_await_hosts(invocation, typed.text, for_us);
     allow_book_free(&draft);
     return code;
 }

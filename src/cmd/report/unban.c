@@ -95,9 +95,10 @@ static bool unban_await_hosts(const struct courier *courier, json_t *answer) {
         if (!json_is_object(json_object_get(json_array_get(unbans, i), "still")))
             text_format(&freed, "%s\n", reply_text(json_array_get(unbans, i), "subject", ""));
     (void)fflush(stdout);
-    json_t *hosts = freed.bytes > 0 ? unapplied_await(courier->client, courier->address.topic,
-                                                      slice_of(freed.data, freed.bytes), UNBAN_WAIT_MS)
-                                    : NULL;
+    json_t *hosts = freed.bytes > 0
+                        ? unapplied_await(courier->client, courier->address.topic, slice_of(freed.data, freed.bytes),
+                                          UNAPPLIED_LIFT, UNBAN_WAIT_MS)
+                        : NULL;
     text_free(&freed);
     if (hosts != NULL) MUST(json_object_set_new(answer, "unapplied", hosts));
     if (!courier->invocation->json) unapplied_print(stdout, hosts, "It may be STILL DROPPED on ");
