@@ -9,6 +9,8 @@ import random
 import socket
 import sys
 
+from cluster import SEED
+
 PIECE_BYTES = 64 << 10
 PIECES_MAX = 64  # on their way in one direction; then the sender waits, as on any wire
 
@@ -17,10 +19,11 @@ class Wire:
     def __init__(self, port, host, to_port):
         self.port, self.host, self.to_port = port, host, to_port
         self.delay_ms, self.jitter_ms = 0.0, 0.0
+        self.chance = random.Random(SEED + port)
 
     def due(self, now, last):
         """Never before what went before it."""
-        return max(last, now + (self.delay_ms + random.uniform(-self.jitter_ms, self.jitter_ms)) / 1000)
+        return max(last, now + (self.delay_ms + self.chance.uniform(-self.jitter_ms, self.jitter_ms)) / 1000)
 
     async def take(self, reader, pieces):
         loop, last = asyncio.get_running_loop(), 0.0

@@ -6,7 +6,7 @@ import socket
 import subprocess
 import tempfile
 
-from cluster import WATCHDOG_S, Cluster, Refused
+from cluster import WATCHDOG_S, Cluster, Refused, dice
 
 
 def refused(member, path, body, code, word, **more):
@@ -105,7 +105,7 @@ def main():
         refused(m, evidence, item, 401, "UNAUTHORIZED", token="0" * 64)
         refused(m, evidence, b"x" * (17 * 1024 * 1024), 413, "TOO_LARGE")
         # The other door: garbage on the port of the peers.
-        for data in (b"\x00" * 4096, b"GET / HTTP/1.1\r\n\r\n", os.urandom(8192), b"\x16\x03\x01\xff\xff" + b"A" * 70000):
+        for data in (b"\x00" * 4096, b"GET / HTTP/1.1\r\n\r\n", dice().randbytes(8192), b"\x16\x03\x01\xff\xff" + b"A" * 70000):
             knock(m.config["listen"], data)
         bad_starts(cluster)
         m.post(evidence, item)

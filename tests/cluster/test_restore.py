@@ -9,7 +9,7 @@ import gzip
 import hashlib
 import io
 import json
-import os
+import random
 import shutil
 import sqlite3
 import subprocess
@@ -21,7 +21,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from cluster import Cluster
+from cluster import SEED, Cluster
 from test_setup import BINARY, PORTS, RUNNING, Machine, ban, blocked, run
 
 EARLY, OFFICE, LOST, FIRST, SECOND = (f"198.51.100.{n}" for n in (7, 20, 40, 60, 80))
@@ -315,7 +315,7 @@ def files(work: Path) -> None:
     refuses(work, f"still running, at {alpha.address}", work / "moved")
     alpha.process.kill()
     alpha.process.wait()
-    (alpha.directory / "sources.db").write_bytes(os.urandom(8192))
+    (alpha.directory / "sources.db").write_bytes(random.Random(SEED).randbytes(8192))
     (alpha.directory / "sources.db-wal").unlink(missing_ok=True)
     shutil.copy(file, alpha.directory)
     said = back_up(alpha, work / "lacking.tar", expect=1)

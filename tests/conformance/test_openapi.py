@@ -1,6 +1,6 @@
 """Runs schemathesis with web/openapi.yaml against a member of a group of its own. Run by `make conformance`.
 
-usage: test_openapi.py [OPTION OF `schemathesis run`...]      (it prints its seed; --seed replays one)
+usage: test_openapi.py [OPTION OF `schemathesis run`...]
 """
 
 import os
@@ -8,7 +8,7 @@ import pathlib
 import subprocess
 import sys
 
-from cluster import Cluster
+from cluster import SEED, Cluster
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -24,6 +24,7 @@ with Cluster(4) as cluster:
         "--exclude-path=/v1/events",  # it never ends
         "--request-timeout=30",  # a request with `wait` may take 20 s
         "--phases=examples,coverage,fuzzing",
+        f"--seed={SEED}",
         "--max-examples=50",
         "--suppress-health-check=all",
         *sys.argv[1:],
