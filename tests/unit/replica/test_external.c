@@ -262,6 +262,17 @@ static void future_batch_gets_no_vote_but_is_executed_once_decided(void **state)
     assert_int_equal(cluster_items(group, 0, question), 1);
 }
 
+static void all_clocks_step_forward_then_a_batch_that_a_quorum_holds_is_proposed(void **state) {
+    (void)state;
+    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) assert_int_equal(cluster_tell(group, m, question, "a"), STATUS_OK);
+    orderer_run(orderer, 3 * SECOND_US);
+    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) group->nodes[m].clock_us = 60 * (int64_t)SECOND_US;
+    assert_int_equal(cluster_tell(group, 1, question, "b"), STATUS_OK);
+    cluster_run(group, SECOND_US);
+    orderer_round(orderer, 1);
+    assert_int_equal(cluster_items(group, 0, question), CLUSTER_MEMBERS + 1);
+}
+
 static void replay_changes_nothing_and_other_heights_are_refused(void **state) {
     (void)state;
     uint64_t view = replica_executed_view(group->nodes[0].replica);
@@ -414,6 +425,7 @@ int main(void) {
         EXTERNAL_TEST(transaction_that_is_cut_changed_or_oversized_is_refused),
         EXTERNAL_TEST(invalid_block_is_refused_whole),
         EXTERNAL_TEST(future_batch_gets_no_vote_but_is_executed_once_decided),
+        EXTERNAL_TEST(all_clocks_step_forward_then_a_batch_that_a_quorum_holds_is_proposed),
         EXTERNAL_TEST(replay_changes_nothing_and_other_heights_are_refused),
         EXTERNAL_TEST(decided_version_of_a_fork_wins_and_the_lane_is_sealed),
         EXTERNAL_TEST(header_with_two_signatures_gives_one_root),

@@ -199,6 +199,24 @@ static void own_batches_on_hold_elsewhere_then_they_come_back_too(void **state) 
     cluster_free(cluster);
 }
 
+static void own_batch_waits_for_what_nobody_has_then_recovery_ends_and_it_is_said_again(void **state) {
+    (void)state;
+    static struct forged orphan;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+    const struct replica_lane lane = cluster_lane(cluster, 0, 1);
+    forge(cluster, 1, &lane, cluster_time(&cluster->nodes[1]).wall_us, question, "an orphan", &orphan);
+    orphan.header.deps_count = 1;
+    orphan.header.deps[0] = (struct tip){2, cluster_lane(cluster, 0, 2).tip.seq + 1, {{1}}};
+    forge_sign(cluster, &orphan);
+    cluster_inject(cluster, 0, 1, &orphan.frame);
+    cluster_lose_ledger(cluster, 1);
+    cluster_run(cluster, 8000000);
+    assert_false(cluster_status(cluster, 1).recovering);
+    assert_int_equal(cluster_items(cluster, 0, question), 1);
+    cluster_free(cluster);
+}
+
 /* A liar names a view that would keep the asker silent for ever, or would wrap around. */
 static bool only_liars_answer(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
     (void)context;
@@ -238,6 +256,29 @@ static void answer_with_a_view_far_ahead_then_it_does_not_count(void **state) {
     assert_int_equal(cluster_tell(cluster, 0, question, "after"), STATUS_OK);
     cluster_settle(cluster, 20000000);
     assert_int_equal(cluster_items(cluster, 1, question), 6);
+    cluster_free(cluster);
+}
+
+static bool recover_note_view(void *view, uint32_t from, uint32_t to, const struct frame *frame) {
+    if (from == 0 && to == 1 && frame->type == FRAME_RECOVERED) *(uint64_t *)view = frame->recovered.view;
+    return true;
+}
+
+static void in_a_view_without_a_certificate_then_it_answers_with_one_that_it_can_prove(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
+    cluster_run(cluster, 2000000);
+    uint64_t proven = cluster_status(cluster, 0).view, answered = 0;
+    struct vote vote = {.view = proven + 2, .kind = VOTE_NULLIFY};
+    vote_sign(&vote, &cluster->chain, cluster->nodes[0].secret);
+    assert_int_equal(replica_restore_vote(cluster->nodes[0].replica, &vote), STATUS_OK);
+    assert_int_equal(cluster_status(cluster, 0).view, vote.view);
+    cluster->carries = recover_note_view;
+    cluster->context = &answered;
+    cluster_lose_ledger(cluster, 1);
+    cluster_run(cluster, 100000);
+    assert_int_equal(answered, proven);
     cluster_free(cluster);
 }
 
@@ -393,7 +434,9 @@ int main(void) {
         cmocka_unit_test(more_members_than_may_fail_forget_then_nothing_moves_and_they_say_so),
         cmocka_unit_test(long_lane_that_is_not_final_then_put_back_together),
         cmocka_unit_test(own_batches_on_hold_elsewhere_then_they_come_back_too),
+        cmocka_unit_test(own_batch_waits_for_what_nobody_has_then_recovery_ends_and_it_is_said_again),
         cmocka_unit_test(answer_with_a_view_far_ahead_then_it_does_not_count),
+        cmocka_unit_test(in_a_view_without_a_certificate_then_it_answers_with_one_that_it_can_prove),
         cmocka_unit_test(forgetful_until_a_later_view_is_final),
         cmocka_unit_test(old_ledger_lacks_votes_in_final_views_then_it_is_sure_only_when_they_are_final_there),
         cmocka_unit_test(lane_closed_and_its_ledger_is_an_old_copy_then_that_is_amnesia_again),

@@ -75,6 +75,24 @@ static void nothing_is_restored_then_a_checker_fires_and_few_faults_suffice(void
     for (uint32_t i = 1; i < left; i++) assert_true(which[i - 1] < which[i]);
 }
 
+static void a_key_is_replaced_while_its_member_has_no_ledger_then_its_last_batch_is_not_owed(void **state) {
+    (void)state;
+    uint32_t holder;
+    struct sim *sim = sim_open(&(struct sim_config){.members = 4, .seed = 1, .accidents = 1}, memory_disk());
+    assert_true(sim_run_until(sim, 2000000));
+    sim_crash(sim, 2);
+    sim_crash(sim, 3);
+    assert_int_equal(sim_ask(sim, 0, "never ordered", 0), STATUS_OK);
+    assert_true(sim_run_until(sim, 3000000));
+    sim_crash(sim, 0);
+    sim_body_replace_disk(&sim->members[0], sim->disk->open(&sim->chain));
+    assert_false(sim_evidence_is_whole(sim, &holder));
+    assert_int_equal(holder, 1);
+    while (sim_epoch(sim, sim->newest_epoch)->generations[0] == 0) sim->newest_epoch++;
+    assert_true(sim_evidence_is_whole(sim, &holder));
+    sim_close(sim);
+}
+
 static void a_disk_that_keeps_its_word_then_no_checker_fires(void **state) {
     (void)state;
     struct sim_config config = checkers_test_config_of();
@@ -131,6 +149,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(commits_write_nothing_then_a_checker_fires),
         cmocka_unit_test(nothing_is_restored_then_a_checker_fires_and_few_faults_suffice),
+        cmocka_unit_test(a_key_is_replaced_while_its_member_has_no_ledger_then_its_last_batch_is_not_owed),
         cmocka_unit_test(a_disk_that_keeps_its_word_then_no_checker_fires),
         cmocka_unit_test(subject_has_left_then_only_a_report_that_names_it_is_missed),
     };
