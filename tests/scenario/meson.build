@@ -6,8 +6,9 @@ wrapped = ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign', '-Wl,--wrap=l
 simulate = executable('simulate', simulator, 'signature_memo.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
   override_options: file_by_file, link_args: wrapped)
 # `make sim` sweeps with this one, whose signatures are no more than hashes.
+hashed = wrapped + ['-Wl,--wrap=ed25519_key_check_stored', '-Wl,--wrap=second_signature_put']
 sweep = executable('sweep', simulator, 'hash_signature.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
-  override_options: file_by_file, link_args: wrapped + ['-Wl,--wrap=ed25519_key_check_stored', '-Wl,--wrap=second_signature_put'])
+  override_options: file_by_file, link_args: hashed)
 
 scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock_an_hour_behind', 'clocks_two_minutes_ahead_then_blocks_as_ever', 'congestion_is_no_partition', 'disk_full', 'equivocating_leader', 'flipped_bit', 'forked_lane',
   'flapping_link_then_the_level_stays', 'happy_path', 'leader_crash', 'liars_shout_severe_then_the_threshold_stays',
@@ -47,45 +48,13 @@ foreach scenario : scenarios + rules
   test(scenario, find_program('compare'), args: [simulate, files(scenario + '.script')], suite: 'scenario')
 endforeach
 
-# Seeds that found a bug once, under the rules that they found it with.
-pinned = find_program('pinned')
-seeds = {
-  'sealed fork': ['--byzantine', '1', '--faults', '30', '--changes', '40', '--network', 'wan', '--seed', '70056'],
-  'own batches that wait for ever': ['--faults', '10', '--accidents', '6', '--seed', '3148'],
-  'forgotten again over a waiting block': ['--faults', '10', '--accidents', '6', '--seed', '1045'],
-  'newcomer refers to what its predecessor did': ['--accidents', '10', '--changes', '20', '--vacant', '2', '--seed', '357'],
-  'new key for a member that asks what it signed': ['--accidents', '10', '--changes', '20', '--seed', '307'],
-}
-foreach name, arguments : seeds
-  test(name, pinned, args: [simulate, '--members', '4', '--rules', '3', '--shrink', '0'] + arguments, suite: 'scenario')
-endforeach
 foreach members : ['2', '4', '7']
   test('twins convict nobody among ' + members, sweep, args: ['--members', members, '--twins', '30', '--seconds', '120', '--every', '4000',
     '--shrink', '0'], suite: ['scenario', 'slow'])
 endforeach
 test('ledgers are lost, damaged and old, one after the other and together', simulate, args: ['--members', '8', '--accidents', '15', '--every', '2000',
   '--seeds', '4', '--shrink', '0'], suite: ['scenario', 'slow'])
-foreach name, seed : {
-  'a key is replaced while its member has no ledger': '4057',
-  'a damaged vote of the epoch before': '6878',
-  'a member is waited for again in a later epoch': '7725',
-}
-  test(name, pinned, args: [sweep, '--members', '7', '--accidents', '15', '--faults', '10', '--changes', '10', '--every', '2000', '--seconds', '30',
-    '--rules', '3', '--seed', seed, '--shrink', '0'], suite: ['scenario', 'slow'])
-endforeach
 
-test('clocks step forward under the external engine', pinned, args: [sweep, '--members', '4', '--byzantine', '1', '--attack', 'improviser',
-  '--topics', '--prune', '--external', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '274',
-  '--rules', '5', '--shrink', '0'], suite: ['scenario', 'slow'])
-test('a removed member is greeted without pause', pinned, args: [sweep, '--members', '4', '--byzantine', '1', '--attack', 'improviser',
-  '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '9100015',
-  '--rules', '5', '--shrink', '0'], suite: ['scenario', 'slow'])
-test('an exception inside an objection lists nothing', pinned, args: [sweep, '--members', '4', '--byzantine', '1', '--attack', 'improviser',
-  '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '12280661',
-  '--rules', '6', '--upgrade', '--shrink', '0'], suite: ['scenario', 'slow'])
-test('a rival of a batch on hold is a proof at once', pinned, args: [sweep, '--members', '4', '--byzantine', '1', '--attack', 'improviser',
-  '--topics', '--prune', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '20', '--seed', '42', '--rules', '7',
-  '--shrink', '0'], suite: ['scenario', 'slow'])
 test('covers come and go over a crowd while members restart', sweep, args: ['--members', '4', '--byzantine', '1', '--attack',
   'improviser', '--crowd', '--seconds', '8', '--faults', '20', '--seed', '1', '--shrink', '0'], suite: ['scenario', 'slow'])
 
@@ -108,22 +77,6 @@ foreach name, arguments : {
     '--shrink', '0'] + arguments, suite: ['scenario', 'slow'])
 endforeach
 
-test('a lifted ban does not return while its member catches up', pinned, args: [sweep, '--members', '2', '--hosts', '4', '--faults', '20',
-  '--accidents', '10', '--seconds', '30', '--every', '0', '--seed', '110', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
-
-test('an objection that is made while its member catches up stands', pinned, args: [sweep, '--members', '4', '--hosts', '6', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '30', '--vacant', '1', '--seed', '1', '--rules', '7', '--shrink', '0'],
-  suite: ['scenario', 'slow'])
-
-test('an objection is undone while it moves to a renewed lane', pinned, args: [sweep, '--members', '4', '--hosts', '5', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--images', '20', '--seed', '114', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
-
-test('a clock that steps an hour ahead lets an idle member forget subjects', pinned, args: [sweep, '--members', '1', '--faults', '30',
-  '--accidents', '2', '--topics', '--seconds', '30', '--seed', '500003', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
-
-test('the one who remembers is in a view that it cannot prove', pinned, args: [sweep, '--members', '2', '--hosts', '4', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--accidents', '10', '--seed', '39', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
-
 foreach name, arguments : {
   'two members in a storm of accidents': ['--members', '2'],
   'three members who may all forget': ['--members', '3', '--reckless'],
@@ -131,30 +84,6 @@ foreach name, arguments : {
   test(name, sweep, args: ['--faults', '60', '--accidents', '40', '--seconds', '30', '--every', '4000', '--seeds', '20', '--shrink', '0']
     + arguments, suite: ['scenario', 'slow'])
 endforeach
-
-test('a founder loses the block that admits its partner', pinned, args: [sweep, '--members', '1', '--vacant', '4', '--changes', '120',
-  '--seconds', '30', '--faults', '10', '--accidents', '10', '--seed', '500046', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
-
-test('a clock steps towards the block that shows the lists to be fresh', pinned, args: [sweep, '--members', '2', '--faults', '60',
-  '--accidents', '40', '--seconds', '30', '--every', '4000', '--seed', '61235159', '--rules', '7', '--shrink', '0'], suite: ['scenario', 'slow'])
-
-test('a ban is taken back while its report moves to a renewed lane', pinned, args: [sweep, '--members', '7', '--hosts', '8', '--faults', '20',
-  '--seconds', '30', '--every', '4000', '--accidents', '10', '--changes', '20', '--vacant', '1', '--seed', '1016', '--rules', '7', '--shrink', '0'],
-  suite: ['scenario', 'slow'])
-
-test('a recovering member does not drown on a slow link', pinned, args: [sweep, '--members', '4', '--accidents', '2', '--network', 'wan',
-  '--bandwidth', '8', '--seconds', '90', '--every', '4000', '--seed', '9116002', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
-
-foreach name, seed : {
-  'an accident waits while a newcomer has a damaged ledger': '9113030',
-  'an admission is made and withdrawn after all had settled': '9113470',
-}
-  test(name, pinned, args: [sweep, '--members', '3', '--vacant', '1', '--changes', '60', '--faults', '60', '--accidents', '40', '--seconds', '30',
-    '--every', '4000', '--seed', seed, '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
-endforeach
-
-test('a clock steps back after its last batch ended in a crash', pinned, args: [sweep, '--members', '1', '--hosts', '3', '--faults', '60',
-  '--seconds', '30', '--every', '8000', '--seed', '9102300', '--rules', '8', '--shrink', '0'], suite: ['scenario', 'slow'])
 
 # The sweep's stand-in signatures must not hide this attack.
 foreach version : ['3', '4']
@@ -176,21 +105,23 @@ if get_option('b_sanitize') == 'none' and not quick
     suite: ['scenario', 'planted-bugs', 'slow'], priority: 1)
 endif
 
-test('a ban that was taken back does not return with an old batch', pinned, args: [sweep, '--members', '1', '--vacant', '3', '--faults', '20', '--seconds', '30',
-  '--every', '4000', '--hosts', '5', '--changes', '60', '--accidents', '6', '--seed', '1', '--rules', '9', '--shrink', '0'],
-  suite: ['scenario', 'slow'])
-
-test('a height is certified between the failure of a disk and the next commit', pinned, args: [sweep, '--members', '4', '--faults', '30',
-  '--seed', '34', '--rules', '9', '--shrink', '0'], suite: ['scenario', 'slow'])
-
-test('a liar votes twice while a member is too far behind to read votes', pinned, args: [sweep, '--members', '16', '--byzantine', '3',
-  '--accidents', '15', '--faults', '10', '--every', '4000', '--seconds', '30', '--seed', '41', '--rules', '9', '--shrink', '0'],
-  suite: ['scenario', 'slow'])
-
-test('all lose their ledgers in turn as an epoch ends, and ask for a successor', pinned, args: [sweep, '--members', '2', '--vacant', '2',
-  '--changes', '120', '--seconds', '30', '--accidents', '20', '--topics', '--seed', '19', '--rules', '9', '--shrink', '0'],
-  suite: ['scenario', 'slow'])
-
 # A short form of `make sim`.
 test('sweep', find_program(meson.project_source_root() / 'scripts' / 'sim'), args: [sweep, '--seeds', '1'],
   suite: ['scenario', 'slow'], priority: 1)
+
+# The runs of pinned.ini. As with planted bugs, only the files that hold a fix are compiled again.
+pinned = find_program('pinned')
+fs.read('pinned.ini')
+unfixed = []
+if get_option('b_sanitize') == 'none' and not quick
+  switched = []
+  foreach file : run_command(pinned, 'files', check: true).stdout().split()
+    switched += custom_target(input: meson.project_source_root() / 'src' / file, output: file.replace('/', '_'),
+      command: [pinned, 'switch', '@INPUT@'], capture: true, depend_files: 'pinned.ini')
+  endforeach
+  unfixed = executable('sweep-unfixed', switched, objects: sweep.extract_all_objects(recursive: false), include_directories: source_root,
+    dependencies: [sim_dep, ledger_dep, jansson], link_args: hashed, override_options: ['optimization=1'])
+endif
+foreach name : run_command(pinned, 'names', check: true).stdout().strip().split('\n')
+  test(name, pinned, args: ['run', name, sweep, unfixed], suite: ['scenario', 'slow'])
+endforeach
