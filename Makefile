@@ -283,7 +283,7 @@ sim: ## sweep SEEDS seeds of the simulator, and ten new ones, over groups of 1 t
 	$(WITH_TESTS)
 	@$(NINJA) $(BUILD) tests/scenario/sweep
 	@scripts/sim $(BUILD)/tests/scenario/sweep --seeds $(SEEDS) $(if $(JOBS),--jobs $(JOBS))
-	@scripts/sim $(BUILD)/tests/scenario/sweep --seeds 10 --from "$$(date +%s)" $(if $(JOBS),--jobs $(JOBS))
+	@scripts/sim $(BUILD)/tests/scenario/sweep --seeds 10 --from "$(or $(SEED),$$(date +%s))" $(if $(JOBS),--jobs $(JOBS))
 
 # The released spellings of the next target and its options.
 canaries: planted-bugs
