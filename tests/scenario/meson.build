@@ -125,3 +125,11 @@ endif
 foreach name : run_command(pinned, 'names', check: true).stdout().strip().split('\n')
   test(name, pinned, args: ['run', name, sweep, unfixed], suite: ['scenario', 'slow'])
 endforeach
+
+# These found a bug once too, but have no switch for its fix.
+foreach name, options : {
+  'sealed fork': '--byzantine 1 --faults 30 --changes 40 --network wan --seed 70056',
+  'newcomer refers to what its predecessor did': '--accidents 10 --changes 20 --vacant 2 --seed 357',
+}
+  test(name, sweep, args: ('--members 4 --rules 3 --shrink 0 ' + options).split(), suite: ['scenario', 'slow'])
+endforeach
