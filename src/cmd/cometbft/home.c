@@ -86,13 +86,13 @@ static enum status home_write_genesis(const struct node_config *config, struct c
 
 /* CometBFT derives the public key and the address, so one text serves as both of its key files. */
 static enum status home_write_key(const struct node_config *config, const char *name,
-                                  struct config_detail *ret_detail) {
+                                  const uint8_t secret[SECRET_BYTES], struct config_detail *ret_detail) {
     struct home_path path = home_path_of(config, name);
     char wanted[HOME_KEY_FILE_BYTES], found[HOME_KEY_FILE_BYTES];
     struct writer text = writer_of(wanted, sizeof wanted);
     size_t bytes;
     writer_put_text(&text, "{\"priv_key\": {\"type\": \"tendermint/PrivKeyEd25519\", \"value\": \"");
-    base64_put(&text, slice_of(config->secret, SECRET_BYTES));
+    base64_put(&text, slice_of(secret, SECRET_BYTES));
     writer_put_text(&text, "\"}}\n");
     enum status status = file_read(path.text, true, found, sizeof found, &bytes, ret_detail);
     if (status != STATUS_OK || !slice_equal(slice_of(found, bytes), writer_slice(&text))) {
@@ -102,6 +102,11 @@ static enum status home_write_key(const struct node_config *config, const char *
     crypto_wipe(wanted, sizeof wanted);
     crypto_wipe(found, sizeof found);
     return status;
+}
+
+enum status cometbft_home_write_node_key(const struct node_config *config, const uint8_t secret[SECRET_BYTES],
+                                         struct config_detail *ret_detail) {
+    return home_write_key(config, "/config/node_key.json", secret, ret_detail);
 }
 
 static enum status home_write_settings(const struct node_config *config, char *room,
@@ -124,8 +129,8 @@ static enum status home_write_settings(const struct node_config *config, char *r
 
 enum status cometbft_home_write(const struct node_config *config, struct config_detail *ret_detail) {
     TRY(home_write_genesis(config, ret_detail));
-    TRY(home_write_key(config, "/config/priv_validator_key.json", ret_detail));
-    TRY(home_write_key(config, "/config/node_key.json", ret_detail));
+    TRY(home_write_key(config, "/config/priv_validator_key.json", config->secret, ret_detail));
+    TRY(cometbft_home_write_node_key(config, config->secret, ret_detail));
     char *room = malloc(2 * (size_t)HOME_FILE_BYTES_MAX);
     CHECK(room != NULL);
     enum status status = home_write_settings(config, room, ret_detail);

@@ -9,5 +9,8 @@
 /* Creates the home, or updates its keys and the marked lines of its config.toml. `config` has the member's secret. Blocks and the
  * record of what the validator has signed are never touched. STATUS_WRONG_CHAIN for the home of another group, STATUS_IO. */
 enum status cometbft_home_write(const struct node_config *config, struct config_detail *ret_detail) MUST_USE;
+/* Replaces only the key by which other nodes know this one. The key that it votes with stays. */
+enum status cometbft_home_write_node_key(const struct node_config *config, const uint8_t secret[SECRET_BYTES],
+                                         struct config_detail *ret_detail) MUST_USE;
 
 #endif

@@ -80,6 +80,14 @@ struct cometbft_fact cometbft_program_ask(const char *rpc, const char *method, c
     return fact;
 }
 
+long long cometbft_program_peers(const char *rpc) {
+    json_t *json = program_call(rpc, "net_info");
+    const json_t *result = json_object_get(json, "result");
+    long long peers = result != NULL ? (long long)json_array_size(json_object_get(result, "peers")) : -1;
+    json_decref(json);
+    return peers;
+}
+
 bool cometbft_program_serves(const char *rpc, const struct hash *chain) {
     char chain_id[COMETBFT_CHAIN_ID_BYTES];
     struct cometbft_fact network = cometbft_program_ask(rpc, "status", "node_info", "network");

@@ -17,6 +17,8 @@ struct cometbft_fact {
 
 /* One text in the result of an RPC method. `rpc` is as config_socket_resolve gives it. */
 struct cometbft_fact cometbft_program_ask(const char *rpc, const char *method, const char *part, const char *field);
+/* How many other nodes it is connected with; -1 if it did not say. */
+long long cometbft_program_peers(const char *rpc);
 /* Whether a node of this group answers there, which it does once its member has accepted it. */
 bool cometbft_program_serves(const char *rpc, const struct hash *chain);
 

@@ -21,17 +21,22 @@ enum {
     SUPERVISOR_ANSWER_SECONDS = 5,
     /* A node that fails this often in a row before it serves, beside a running member, needs its operator. */
     SUPERVISOR_FAILURES_MAX = 3,
+    /* CometBFT dials a lost peer every five to eight seconds. */
+    SUPERVISOR_LONELY_ROUNDS = 20,
 };
 
 struct supervisor {
     const struct invocation *invocation;
     struct node_config config;
     struct client *client;  /* of the member */
-    uint8_t key[KEY_BYTES]; /* the public half of the one in the home */
+    uint8_t key[KEY_BYTES]; /* the public half of the one that the node votes with */
     char program[PATH_MAX];
     char home[CONFIG_PATH_BYTES + sizeof COMETBFT_HOME];
     struct processes processes;
     uint32_t failures;
+    uint32_t lonely_rounds;
+    bool calls_with_newer_key; /* than it votes with */
+    bool keeps_home;           /* for one restart */
     bool member_runs;
     bool stopping;
 };
@@ -109,19 +114,28 @@ static int supervisor_write_home(struct supervisor *supervisor) {
     int code = status == STATUS_OK ? supervisor_consult_member(supervisor) : COMMAND_REFUSED;
     if (code == COMMAND_DONE) status = cometbft_home_write(config, &detail);
     memcpy(supervisor->key, config->secret + SECRET_BYTES - KEY_BYTES, KEY_BYTES);
+    supervisor->calls_with_newer_key = false;
     node_config_wipe(config);
     (void)snprintf(supervisor->home, sizeof supervisor->home, "%s/" COMETBFT_HOME, config->directory);
     return status == STATUS_OK ? code : command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
-static bool supervisor_key_changed(const struct supervisor *supervisor) {
+/* Whether that file holds another key than the node votes with. */
+static bool supervisor_load_newer_key(const struct supervisor *supervisor, const char *name,
+                                      uint8_t ret_secret[SECRET_BYTES]) {
     char path[CONFIG_PATH_BYTES];
-    uint8_t secret[SECRET_BYTES], key[KEY_BYTES];
+    uint8_t key[KEY_BYTES];
     struct config_detail detail;
-    enum status status = config_path(supervisor->config.directory, KEY_FILE, path, sizeof path);
-    if (status == STATUS_OK) status = key_load(path, secret, key, &detail);
-    crypto_wipe(secret, sizeof secret);
+    enum status status = config_path(supervisor->config.directory, name, path, sizeof path);
+    if (status == STATUS_OK) status = key_load(path, ret_secret, key, &detail);
     return status == STATUS_OK && memcmp(key, supervisor->key, KEY_BYTES) != 0;
+}
+
+static bool supervisor_key_changed(const struct supervisor *supervisor) {
+    uint8_t secret[SECRET_BYTES];
+    bool has_changed = supervisor_load_newer_key(supervisor, KEY_FILE, secret);
+    crypto_wipe(secret, sizeof secret);
+    return has_changed;
 }
 
 /* False once a signal has asked to stop. */
@@ -145,6 +159,40 @@ static bool supervisor_member_is_alone(const struct supervisor *supervisor) {
     return is_alone;
 }
 
+/* Whether the node has long reached fewer than half of those whom its member reaches. */
+static bool supervisor_node_is_refused(struct supervisor *supervisor, const char *rpc) {
+    json_t *status = supervisor_ask(supervisor->client, "/v1/status");
+    const json_t *members = json_object_get(status, "peers");
+    long long links = 0, peers = cometbft_program_peers(rpc);
+    for (size_t i = 0; i < json_array_size(members); i++)
+        links += json_is_true(json_object_get(json_array_get(members, i), "link"));
+    json_decref(status);
+    if (peers >= 0 && 2 * peers < links)
+        supervisor->lonely_rounds++;
+    else if (supervisor->lonely_rounds > 0)
+        supervisor->lonely_rounds--;
+    return supervisor->lonely_rounds >= SUPERVISOR_LONELY_ROUNDS;
+}
+
+/* Once the others have replaced a key, they refuse it, even to a node that still lacks those blocks. So a refused node calls with the
+ * newer key, and goes back only while that may not be approved yet. It keeps the old one for its votes, which the group may need. */
+static const char *supervisor_try_other_key(struct supervisor *supervisor, const char *rpc) {
+    uint8_t secret[SECRET_BYTES];
+    struct config_detail detail;
+    bool restarts;
+    if (supervisor->calls_with_newer_key) {
+        restarts = supervisor_node_is_refused(supervisor, rpc) && !supervisor_key_changed(supervisor);
+    } else {
+        restarts = (supervisor_load_newer_key(supervisor, KEY_FILE, secret) ||
+                    supervisor_load_newer_key(supervisor, KEY_NEXT_FILE, secret)) &&
+                   supervisor_node_is_refused(supervisor, rpc) &&
+                   cometbft_home_write_node_key(&supervisor->config, secret, &detail) == STATUS_OK;
+        crypto_wipe(secret, sizeof secret);
+        supervisor->calls_with_newer_key = supervisor->keeps_home = restarts;
+    }
+    return restarts ? "the node reaches too few others; restarting it with the member's other key" : NULL;
+}
+
 /* Why the node should be restarted now, or NULL. The node's view counts, not the member's: validators that leave still
  * vote on the first block of the next epoch. */
 static const char *supervisor_inspect_node(struct supervisor *supervisor, struct cometbft_fact *validators) {
@@ -160,9 +208,11 @@ static const char *supervisor_inspect_node(struct supervisor *supervisor, struct
     if (validators->text[0] == '\0') *validators = next;
     if (next.text[0] != '\0' && strcmp(next.text, validators->text) != 0)
         return "the members have changed; restarting the node";
-    if (!supervisor_key_changed(supervisor)) return NULL;
-    struct cometbft_fact power = cometbft_program_ask(rpc, "status", "validator_info", "voting_power");
-    return strcmp(power.text, "0") == 0 ? "the member has a new key; restarting the node" : NULL;
+    if (supervisor_key_changed(supervisor)) {
+        struct cometbft_fact power = cometbft_program_ask(rpc, "status", "validator_info", "voting_power");
+        if (strcmp(power.text, "0") == 0) return "the member has a new key; restarting the node";
+    }
+    return supervisor_try_other_key(supervisor, rpc);
 }
 
 /* Returns when the node has ended. */
@@ -172,6 +222,8 @@ static void supervisor_watch_node(struct supervisor *supervisor) {
     uint32_t place;
     int how = 0;
     supervisor->failures++;
+    supervisor->lonely_rounds = 0;
+    supervisor->keeps_home = false;
     while (news == NULL && supervisor_pause(supervisor)) {
         bool has_exited = processes_reap(&supervisor->processes, &place, &how);
         news = has_exited ? "the node has exited" : supervisor_inspect_node(supervisor, &validators);
@@ -226,7 +278,8 @@ static int supervisor_serve(struct supervisor *supervisor) {
     processes_begin(&supervisor->processes, SIGKILL);
     while (code == COMMAND_DONE && !supervisor->stopping) {
         code = supervisor->member_runs ? supervisor_run_node(supervisor) : supervisor_await_member(supervisor);
-        if (code == COMMAND_DONE && !supervisor->stopping) code = supervisor_write_home(supervisor);
+        if (code == COMMAND_DONE && !supervisor->stopping && !supervisor->keeps_home)
+            code = supervisor_write_home(supervisor);
     }
     directory_release(hold);
     return code;
