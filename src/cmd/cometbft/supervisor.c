@@ -120,20 +120,20 @@ static int supervisor_write_home(struct supervisor *supervisor) {
     return status == STATUS_OK ? code : command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
-/* Whether that file holds another key than the node votes with. */
-static bool supervisor_load_newer_key(const struct supervisor *supervisor, const char *name,
-                                      uint8_t ret_secret[SECRET_BYTES]) {
+/* Whether that file holds the key that the node votes with, or with `is_newer` another one. */
+static bool supervisor_load_key(const struct supervisor *supervisor, const char *name, bool is_newer,
+                                uint8_t ret_secret[SECRET_BYTES]) {
     char path[CONFIG_PATH_BYTES];
     uint8_t key[KEY_BYTES];
     struct config_detail detail;
     enum status status = config_path(supervisor->config.directory, name, path, sizeof path);
     if (status == STATUS_OK) status = key_load(path, ret_secret, key, &detail);
-    return status == STATUS_OK && memcmp(key, supervisor->key, KEY_BYTES) != 0;
+    return status == STATUS_OK && (memcmp(key, supervisor->key, KEY_BYTES) != 0) == is_newer;
 }
 
 static bool supervisor_key_changed(const struct supervisor *supervisor) {
     uint8_t secret[SECRET_BYTES];
-    bool has_changed = supervisor_load_newer_key(supervisor, KEY_FILE, secret);
+    bool has_changed = supervisor_load_key(supervisor, KEY_FILE, true, secret);
     crypto_wipe(secret, sizeof secret);
     return has_changed;
 }
@@ -174,23 +174,21 @@ static bool supervisor_node_is_refused(struct supervisor *supervisor, const char
     return supervisor->lonely_rounds >= SUPERVISOR_LONELY_ROUNDS;
 }
 
-/* Once the others have replaced a key, they refuse it, even to a node that still lacks those blocks. So a refused node calls with the
- * newer key, and goes back only while that may not be approved yet. It keeps the old one for its votes, which the group may need. */
+/* Once the others have replaced a key, they refuse it, even to a node that still lacks those blocks. Before that they refuse the new
+ * one. So a refused node calls with both in turn. It keeps the old one for its votes, which the group may need. */
 static const char *supervisor_try_other_key(struct supervisor *supervisor, const char *rpc) {
     uint8_t secret[SECRET_BYTES];
     struct config_detail detail;
-    bool restarts;
-    if (supervisor->calls_with_newer_key) {
-        restarts = supervisor_node_is_refused(supervisor, rpc) && !supervisor_key_changed(supervisor);
-    } else {
-        restarts = (supervisor_load_newer_key(supervisor, KEY_FILE, secret) ||
-                    supervisor_load_newer_key(supervisor, KEY_NEXT_FILE, secret)) &&
-                   supervisor_node_is_refused(supervisor, rpc) &&
-                   cometbft_home_write_node_key(&supervisor->config, secret, &detail) == STATUS_OK;
-        crypto_wipe(secret, sizeof secret);
-        supervisor->calls_with_newer_key = supervisor->keeps_home = restarts;
-    }
-    return restarts ? "the node reaches too few others; restarting it with the member's other key" : NULL;
+    const bool is_newer = !supervisor->calls_with_newer_key;
+    bool has_other = supervisor_load_key(supervisor, KEY_FILE, is_newer, secret) ||
+                     supervisor_load_key(supervisor, is_newer ? KEY_NEXT_FILE : KEY_OLD_FILE, is_newer, secret);
+    bool is_written = has_other && supervisor_node_is_refused(supervisor, rpc) &&
+                      cometbft_home_write_node_key(&supervisor->config, secret, &detail) == STATUS_OK;
+    crypto_wipe(secret, sizeof secret);
+    if (!is_written) return NULL;
+    supervisor->calls_with_newer_key = is_newer;
+    supervisor->keeps_home = true;
+    return "the node reaches too few others; restarting it with the member's other key";
 }
 
 /* Why the node should be restarted now, or NULL. The node's view counts, not the member's: validators that leave still
