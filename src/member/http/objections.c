@@ -12,6 +12,7 @@
 #include "crypto/sha256.h"
 #include "http/contents.h"
 #include "http/resource.h"
+#include "http/state.h"
 
 /* A reason is a line or two; the report's content has the rest. */
 enum { REASON_BYTES_MAX = 300 };
@@ -205,4 +206,8 @@ void objections_handle(struct request *request) {
     render_next(&run->text, &next, objections_page_is_full(request));
     text_put_text(&run->text, "}\n");
     answer_json(request, MHD_HTTP_OK, &run->text);
+}
+
+void objections_on_queued(struct request *request, const struct item_tell *tell) {
+    if (objections_is_one(tell)) own_objections_hear_tell(&request->http->hosts.fleet, tell);
 }

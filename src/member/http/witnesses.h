@@ -40,6 +40,8 @@ struct objections_sent {
 };
 /* Warns the sender of a report in this list if that is an objection for which its budget has no room. */
 void objections_foresee(struct request *request, const struct record_topic *topic, const struct item_tell *tell);
+/* After a report on a list's subject has entered the queue. */
+void objections_on_queued(struct request *request, const struct item_tell *tell);
 void objections_handle(struct request *request);
 
 #endif

@@ -442,6 +442,8 @@ static enum status submit_draft(struct request *request, struct replica_time now
     enum status status =
         is_ask ? submit_listed_ask(request, draft) : (is_report ? submit_report : submit_item)(request, now, draft);
     if (!is_ask && may_be_repeated(status)) return judge_repeated(request, draft, status, ret_refusal);
+    if (status == STATUS_OK && draft->item.kind == ITEM_TELL && !is_report)
+        objections_on_queued(request, &draft->item.tell);
     return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
 }
 

@@ -432,13 +432,37 @@ enum status own_objections_say_partner(struct fleet *fleet, const struct item_su
     return STATUS_OK;
 }
 
-enum status own_objections_retract(struct fleet *fleet, const struct item_subject *subject,
-                                   struct refusal *ret_refusal) {
+static bool own_objections_was_undone(struct fleet *fleet, const struct item_subject *name) {
+    struct subject subject;
+    subject_of(name->text, &subject);
+    own_memory_look(fleet);
+    return override_set_find(&fleet->memory.sets[OVERRIDE_UNDONE], &subject) != NULL;
+}
+
+/* Meanwhile, a word that is queued but not pending would be taken for one from an old copy of the queue. */
+static bool own_objections_is_recovering(struct fleet *fleet) {
     struct replica_status replica;
     replica_status(fleet_replica(fleet), &replica);
-    /* It would be taken for a word from an old copy of the queue. */
-    if ((replica.is_asking || replica.lane_closed || fleet->objections.doubts_queue) &&
-        own_objections_stands(fleet, subject))
+    return replica.is_asking || replica.lane_closed || fleet->objections.doubts_queue;
+}
+
+void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell) {
+    struct refusal refusal;
+    struct machine_topic topic;
+    if (!slice_equal(tell->observation, slice_of_text(OBSERVATION_UNBLOCK)) ||
+        machine_find_topic(fleet_machine(fleet), tell->subject.topic, &topic) != STATUS_OK ||
+        !own_objections_was_undone(fleet, &tell->subject) || own_objections_stands(fleet, &tell->subject))
+        return;
+    uint64_t now_us = fleet_now(fleet).wall_us;
+    uint64_t end_us = machine_end_us(now_us, tell->marks.until_us, own_objections_lifetime_us(&topic.record));
+    const struct objection_terms terms = {now_us / 1000000, end_us / 1000000, tell->marks.reach};
+    if (own_objections_say(fleet, &tell->subject, &terms, &refusal) != STATUS_OK)
+        node_log(LOG_ERROR, "%s", refusal.detail);
+}
+
+enum status own_objections_retract(struct fleet *fleet, const struct item_subject *subject,
+                                   struct refusal *ret_refusal) {
+    if (own_objections_is_recovering(fleet) && own_objections_stands(fleet, subject))
         return own_objections_say(fleet, subject, NULL, ret_refusal);
     own_objections_load(fleet);
     const struct own_objection *objection = own_objections_find(&fleet->objections, subject);
@@ -456,13 +480,6 @@ static void own_objections_await_moved(struct fleet *fleet, const struct item *i
     struct own_objection *objection = fleet->objections.at[at];
     objection->awaits_lane = true;
     objection->submit_ms = num_min_u64(objection->submit_ms, fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS);
-}
-
-static bool own_objections_was_undone(struct fleet *fleet, const struct item_subject *name) {
-    struct subject subject;
-    subject_of(name->text, &subject);
-    own_memory_look(fleet);
-    return override_set_find(&fleet->memory.sets[OVERRIDE_UNDONE], &subject) != NULL;
 }
 
 /* An old copy of the ledger may queue a word that was sent long ago. If none is pending, the state has the owner's last one, which is

@@ -85,6 +85,9 @@ enum status own_objections_say_partner(struct fleet *fleet, const struct item_su
 enum status own_objections_say(struct fleet *fleet, const struct item_subject *subject,
                                const struct objection_terms *terms, struct refusal *ret_refusal) MUST_USE;
 
+/* A report against a list's subject has entered the queue. An objection to what was lately undone becomes pending, or a recovery would take
+ * it for the undone one. */
+void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell);
 /* A retraction is about to enter the lane. It also withdraws an objection that is pending, or that would be submitted again. Fails as
  * own_objections_say does. */
 enum status own_objections_retract(struct fleet *fleet, const struct item_subject *subject,

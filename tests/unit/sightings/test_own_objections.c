@@ -242,18 +242,18 @@ static bool stands(const struct item_subject *name) {
     return found != NULL && own_objection_terms(found)->until_s > 0;
 }
 
-enum queued { OLD_OBJECTION, NEW_OBJECTION, OLD_WITHDRAWAL, NEW_WITHDRAWAL };
+enum queued { OLD_OBJECTION, OBJECTION_AFTER_UNDO, NEW_OBJECTION, OLD_WITHDRAWAL, NEW_WITHDRAWAL };
 
 /* An old word is in the queue without the fleet having heard of it, as in an old copy of the ledger. */
 static void expect_the_last_word_after_a_recovery(enum queued queued) {
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
-    const bool objects = queued <= NEW_OBJECTION, must_stand = queued == NEW_OBJECTION || queued == OLD_WITHDRAWAL;
+    const bool objects = queued <= NEW_OBJECTION, must_stand = queued != OLD_OBJECTION && queued != NEW_WITHDRAWAL;
     struct test_cluster *cluster = start(&listener);
     struct replica_ports ports = cluster_ports(cluster->nodes);
     struct refusal refusal;
     struct subject subject;
     subject_of(name.text, &subject);
-    if (queued == OLD_OBJECTION) own_memory_undo(&listener, &subject);
+    if (queued <= OBJECTION_AFTER_UNDO) own_memory_undo(&listener, &subject);
     if (!objects) submit_word(cluster, &name, true);
     cluster_run(cluster, SECOND_US);
 
@@ -263,7 +263,9 @@ static void expect_the_last_word_after_a_recovery(enum queued queued) {
     cluster_start(cluster, 0, MEMORY_LOST);
     if (queued == NEW_WITHDRAWAL) assert_int_equal(own_objections_retract(&listener, &name, &refusal), STATUS_OK);
     submit_word(cluster, &name, objects);
-    for (int tick = 0; tick < 1000; tick++) {
+    const struct item_tell tell = {.subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK)};
+    if (objects && must_stand) own_objections_hear_tell(&listener, &tell);
+    for (int tick = 0; tick < 1500; tick++) {
         work(cluster, &listener, 1, SECOND_US / 100);
         if (queued != NEW_OBJECTION) assert_int_equal(stands(&name), must_stand);
     }
@@ -279,6 +281,7 @@ static void an_old_queue_has_an_objection_that_was_undone_then_it_stays_undone(v
     (void)state;
     expect_the_last_word_after_a_recovery(OLD_OBJECTION);
     expect_the_last_word_after_a_recovery(NEW_OBJECTION);
+    expect_the_last_word_after_a_recovery(OBJECTION_AFTER_UNDO);
 }
 
 static void an_old_queue_has_a_withdrawal_then_a_later_objection_stays(void **state) {
