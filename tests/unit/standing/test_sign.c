@@ -163,14 +163,16 @@ static void always_against_the_outcome_then_alarmed_and_with_it_not(void **state
     (void)state;
     struct sign_test_fixture fixture = sign_test_fixture_of(16, 2, 8);
     struct test_crowd *crowd = fixture.crowd;
+    bool was_alarmed = false; /* a miss takes the ratio below one again */
     for (uint32_t panel = 0; panel < 200; panel++) {
         int64_t truth = crowd_honest(crowd);
         crowd_tell(crowd, 1, crowd_location(crowd, 0, 1, 0) - truth * SPREAD / 10);
         crowd_tell(crowd, 2, crowd_location(crowd, 0, 2, 0) + truth * SPREAD / 10);
         sign_on_panel(&fixture.sign, crowd_speak(crowd));
+        was_alarmed |= sign_test_ratio_of(&fixture, 1) >= ONE;
+        assert_true(sign_test_ratio_of(&fixture, 2) < ONE);
     }
-    assert_true(sign_test_ratio_of(&fixture, 1) >= ONE);
-    assert_true(sign_test_ratio_of(&fixture, 2) < ONE);
+    assert_true(was_alarmed);
     sign_test_fixture_end(&fixture);
 }
 

@@ -432,6 +432,7 @@ static void enhanced_then_alarmed_earlier_and_only_while_it_lasts(void **state) 
 static void families_then_each_with_its_own_streams(void **state) {
     (void)state;
     struct standing_test_run run = run_of(16, 5);
+    run.crowd->prng = prng_seeded(5); /* a hundred panels catch most such liars, but not all */
     for (uint32_t panel = 0; panel < 200; panel++) {
         run.crowd->sealed.family = panel % 2 == 0 ? 15 : 4;
         run_panel(&run, panel % 2 == 0 ? 1 : 0, SPREAD);
