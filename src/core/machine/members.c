@@ -75,3 +75,14 @@ void members_update(struct machine *machine) {
     }
     machine->is_relisted = false;
 }
+
+enum status members_resume(struct machine *machine) {
+    for (uint32_t m = 0; m < machine_places(machine); m++) {
+        const struct machine_member its = members_standing_of(machine, m);
+        bool is_blank = its.weight == 0 && its.suspicion == 0 && its.reason == 0 && its.level == LEVEL_CONNECTED;
+        if (!is_blank && !roster_has(&machine->membership.roster, m)) return STATUS_BAD_VALUE;
+    }
+    machine->is_relisted = true;
+    members_update(machine);
+    return STATUS_OK;
+}

@@ -365,8 +365,7 @@ static enum status snapshot_load_state(struct machine *machine, struct slice byt
     struct reader reader = reader_of(bytes);
     struct record_snapshot record;
     TRY(load_parts(machine, &machine->chain, &reader));
-    machine->is_relisted = true;
-    members_update(machine);
+    TRY(members_resume(machine));
     if (proven == NULL) TRY(save_again(machine, bytes, &record));
     if (proven != NULL && !snapshot_is_committed_to(machine)) return STATUS_CONFLICT;
     if (snapshot_is_committed_to(machine)) commit_to(machine, proven != NULL ? proven : &record);
@@ -431,8 +430,7 @@ static enum status snapshot_found_successor(struct machine *machine, struct slic
     if (!is_first) return STATUS_CONFLICT;
     machine->block = machine->chain;
     machine_append_genesis(machine);
-    machine->is_relisted = true;
-    members_update(machine);
+    TRY(members_resume(machine));
     commit_snapshot(machine);
     machine_finish_block(machine);
     return STATUS_OK;

@@ -118,6 +118,8 @@ bool levels_are_enhanced(const struct machine *machine);
 /* members.c: makes the leaves of an empty members tree; brings them up to date with roster and standing. */
 void members_list(struct machine *machine);
 void members_update(struct machine *machine);
+/* After a state is loaded. STATUS_BAD_VALUE if a vacant place shows what only a member can have. */
+enum status members_resume(struct machine *machine) MUST_USE;
 
 /* epoch.c: check and execute a proposal, as membership_check and membership_propose do. Also STATUS_OLDER_RULES or
  * STATUS_DUPLICATE for a budget, and STATUS_HANDING_OVER for a place whose last holder's reports are not swept yet. */

@@ -342,6 +342,19 @@ static void byte_changed_then_refused_or_another_root(void **state) {
     sample_end(&sample);
 }
 
+static void vacant_place_with_a_level_then_refused(void **state) {
+    (void)state;
+    struct snapshot_test_sample sample = snapshot_test_sample_of(593190523, 5, 40, 160);
+    struct machine *machine = sample.world->machine;
+    const uint32_t vacant = member_set_next(&machine_roster(machine)->absent, 0);
+    assert_true(vacant < 5);
+    machine->levels[vacant] = LEVEL_DEGRADED;
+    struct slice changed = world_save(sample.world);
+    assert_int_equal(load_status(sample.world, changed), STATUS_BAD_VALUE);
+    snapshot_test_free_slice(changed);
+    sample_end(&sample);
+}
+
 static void bytes_cut_or_added_then_refused(void **state) {
     (void)state;
     struct snapshot_test_sample sample = snapshot_test_sample_of(5, 4, 30, 30);
@@ -526,6 +539,7 @@ int main(void) {
         cmocka_unit_test(much_work_then_the_next_snapshot_comes_sooner),
         cmocka_unit_test(committed_height_then_the_record_is_that_of_the_bytes),
         cmocka_unit_test(loaded_from_a_committed_height_then_no_earlier_leaf_is_needed),
+        cmocka_unit_test(vacant_place_with_a_level_then_refused),
         cmocka_unit_test(bytes_cut_or_added_then_refused),
         cmocka_unit_test(of_another_chain_or_format_then_refused),
         cmocka_unit_test(byte_changed_then_refused_or_another_root),
