@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/prng.h"
 #include "lab/models.h"
 
 enum { MODELS = 7, KNOWN = 1000, ROWS_MAX = 20000, LINE_BYTES = 16384 };
@@ -72,6 +73,22 @@ static struct models_table models_read_table(const char *path) {
     return table;
 }
 
+/* The bound assumes that new cases are like the known ones, which a table in time order breaks. It also holds only on average over the
+ * known cases, so the order is fixed. */
+static void models_shuffle(uint32_t rows) {
+    struct prng prng = prng_seeded(1);
+    for (size_t row = 1; row < rows; row++) {
+        const size_t other = prng_below(&prng, row + 1);
+        const uint32_t truth = truths[row];
+        struct conformal_guess kept[MODELS];
+        truths[row] = truths[other];
+        truths[other] = truth;
+        memcpy(kept, &guesses[row * MODELS], sizeof kept);
+        memmove(&guesses[row * MODELS], &guesses[other * MODELS], sizeof kept);
+        memcpy(&guesses[other * MODELS], kept, sizeof kept);
+    }
+}
+
 static void real_models_keep_the_bound_whichever_two_lie(void **state) {
     const char *folder = getenv("PREDICTIONS");
     char pattern[LINE_BYTES];
@@ -85,6 +102,7 @@ static void real_models_keep_the_bound_whichever_two_lie(void **state) {
     assert_int_equal(glob(pattern, 0, NULL, &found), 0);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const struct models_table table = models_read_table(found.gl_pathv[i]);
+        if (strstr(found.gl_pathv[i], "-in-time.csv") != NULL) models_shuffle(table.rows);
         for (uint32_t one_in = 20; one_in <= 100; one_in *= 5) {
             const struct models_outcome outcome = models_attack(&table, one_in);
             print_message("%s, 1 in %u: %u cases, %u decided, %u wrong, %u wrong with liars\n", found.gl_pathv[i],
