@@ -13,12 +13,15 @@ static void put_log(struct outlet *outlet, const struct merkle_frontier *log) {
         if ((log->count >> level & 1) != 0) outlet_put_hash(outlet, &log->peaks[level]);
 }
 
+/* A counter must leave room for all that follows the snapshot. */
+static bool snapshot_count_is_valid(uint64_t count) { return count > 0 && count <= INT64_MAX; }
+
 static enum status take_log(struct reader *reader, struct merkle_frontier *ret_log) {
     *ret_log = (struct merkle_frontier){.count = 0};
     TRY(reader_u64(reader, &ret_log->count));
     for (uint32_t level = 0; level < MERKLE_LEVELS_MAX; level++)
         if ((ret_log->count >> level & 1) != 0) TRY(reader_hash(reader, &ret_log->peaks[level]));
-    return ret_log->count > 0 && ret_log->count < UINT64_MAX ? STATUS_OK : STATUS_BAD_VALUE;
+    return snapshot_count_is_valid(ret_log->count) ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 void snapshot_head_put(struct outlet *outlet, const struct snapshot_head *head) {
@@ -46,7 +49,7 @@ enum status snapshot_head_take(struct reader *reader, const struct hash *chain, 
     TRY(reader_hash(&rest, &head.block));
     TRY(reader_u64(&rest, &head.time_us));
     TRY(take_log(&rest, &head.log));
-    if (head.height == 0 || head.height == UINT64_MAX) return STATUS_BAD_VALUE;
+    if (!snapshot_count_is_valid(head.height)) return STATUS_BAD_VALUE;
     *reader = rest;
     *ret_head = head;
     return STATUS_OK;

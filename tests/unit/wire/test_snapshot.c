@@ -73,7 +73,11 @@ static void head_of_another_form_then_refused(void **state) {
     assert_int_equal(snapshot_bytes_take(bytes, &found), STATUS_WRONG_CHAIN);
     head.height = 0;
     assert_int_equal(snapshot_bytes_take(put_head(&head, buffer, sizeof buffer), &found), STATUS_BAD_VALUE);
+    head.height = UINT64_MAX - 1;
+    assert_int_equal(snapshot_bytes_take(put_head(&head, buffer, sizeof buffer), &found), STATUS_BAD_VALUE);
     head.height = 1024;
+    head.log.count = UINT64_MAX - 1;
+    assert_int_equal(snapshot_bytes_take(put_head(&head, buffer, sizeof buffer), &found), STATUS_BAD_VALUE);
     head.log.count = 0;
     assert_int_equal(snapshot_bytes_take(put_head(&head, buffer, sizeof buffer), &found), STATUS_BAD_VALUE);
 }
