@@ -450,9 +450,12 @@ void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell)
     struct refusal refusal;
     struct machine_topic topic;
     if (!slice_equal(tell->observation, slice_of_text(OBSERVATION_UNBLOCK)) ||
-        machine_find_topic(fleet_machine(fleet), tell->subject.topic, &topic) != STATUS_OK ||
-        !own_objections_was_undone(fleet, &tell->subject) || own_objections_stands(fleet, &tell->subject))
+        machine_find_topic(fleet_machine(fleet), tell->subject.topic, &topic) != STATUS_OK)
         return;
+    const bool looks_stale = own_objections_stands(fleet, &tell->subject)
+                                 ? own_objections_is_recovering(fleet)
+                                 : own_objections_was_undone(fleet, &tell->subject);
+    if (!looks_stale) return;
     uint64_t now_us = fleet_now(fleet).wall_us;
     uint64_t end_us = machine_end_us(now_us, tell->marks.until_us, own_objections_lifetime_us(&topic.record));
     const struct objection_terms terms = {now_us / 1000000, end_us / 1000000, tell->marks.reach};
@@ -472,6 +475,16 @@ enum status own_objections_retract(struct fleet *fleet, const struct item_subjec
 
 /* Events. */
 
+/* Whether that report would free fewer names than the terms do, or for less long. */
+static bool own_objection_is_cut_by(const struct objection_terms *terms, const struct item *item) {
+    if (terms->until_s == 0 || item->kind != ITEM_TELL ||
+        !slice_equal(item->tell.observation, slice_of_text(OBSERVATION_UNBLOCK)))
+        return false;
+    const struct report_marks *marks = &item->tell.marks;
+    return (marks->reach != terms->reach && marks->reach != REACH_AND_BELOW) ||
+           (marks->until_us > 0 && marks->until_us / 1000000 < terms->until_s);
+}
+
 /* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
 static void own_objections_await_moved(struct fleet *fleet, const struct item *item) {
     const struct item_subject *name = item_subject_of(item);
@@ -479,6 +492,7 @@ static void own_objections_await_moved(struct fleet *fleet, const struct item *i
     if (name == NULL || !own_objections_seek(&fleet->objections, name, &at)) return;
     struct own_objection *objection = fleet->objections.at[at];
     objection->awaits_lane = true;
+    objection->needs_repeat |= objection->is_pending && own_objection_is_cut_by(&objection->wanted, item);
     objection->submit_ms = num_min_u64(objection->submit_ms, fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS);
 }
 
@@ -498,8 +512,9 @@ static void own_objections_overrule_queued(void *context, struct replica_place p
         return;
     const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
     const struct objection_terms last = known != NULL ? known->stated : (struct objection_terms){0};
-    const bool is_stale = (known == NULL || !known->is_pending) && objects != (last.until_s > 0) &&
-                          (!objects || own_objections_was_undone(fleet, name));
+    const bool reverses = objects != (last.until_s > 0) && (!objects || own_objections_was_undone(fleet, name));
+    const bool is_stale =
+        (known == NULL || !known->is_pending) && (reverses || own_objection_is_cut_by(&last, &item));
     if (is_stale && own_objections_say_soon(fleet, name, &last, &refusal) != STATUS_OK)
         node_log(LOG_ERROR, "%s", refusal.detail);
     own_objections_await_moved(fleet, &item);
@@ -530,8 +545,16 @@ void own_objections_on_event(struct fleet *fleet, const struct replica_event *ev
 static bool own_objection_is_stated(const struct own_objection *objection) {
     const struct objection_terms *wanted = &objection->wanted, *stated = &objection->stated;
     if (wanted->until_s == 0 || stated->until_s == 0) return wanted->until_s == stated->until_s;
-    if (objection->told_us < objection->earliest_us) return false;
+    if (objection->needs_repeat || objection->told_us < objection->earliest_us) return false;
     return wanted->reach == stated->reach || stated->since_s >= wanted->since_s;
+}
+
+/* Only an end that the owner chose is named. One that the member's clock gave could be over already. */
+static struct report_marks own_objection_marks(const struct objection_terms *terms,
+                                               const struct record_topic *topic) {
+    const bool ends_early = terms->until_s < terms->since_s + own_objections_lifetime_us(topic) / 1000000;
+    return (struct report_marks){
+        .reach = terms->reach, .is_by_hand = true, .until_us = ends_early ? terms->until_s * 1000000 : 0};
 }
 
 static bool own_objections_submit(struct fleet *fleet, const struct own_objection *objection) {
@@ -558,7 +581,7 @@ static bool own_objections_submit(struct fleet *fleet, const struct own_objectio
                                        .loglik_count = hypotheses == 2 ? 1 : hypotheses,
                                        .loglik = {-ITEM_LIMIT_QUANTA}};
         if (replica_roster(fleet_replica(fleet))->rules >= RULES_WITNESSES)
-            item.tell.marks = (struct report_marks){.reach = objection->wanted.reach, .is_by_hand = true};
+            item.tell.marks = own_objection_marks(&objection->wanted, &topic.record);
     }
     if (item_valid(&item) != STATUS_OK) return false;
     item_put(&writer, &item);
@@ -598,6 +621,7 @@ void own_objections_work(struct fleet *fleet) {
             own_objections_note_change(fleet, objection);
             has_settled = true;
         } else if (is_idle && now_ms >= objection->submit_ms && !PLANTED_BUG(OBJECTION_NOT_SUBMITTED)) {
+            objection->needs_repeat = false;
             objection->submit_ms = now_ms + OBJECTIONS_RETRY_MS;
             /* The clock may have been set back since it was said. */
             own_objection_await_report(objection, num_min_u64(objection->earliest_us, fleet_now(fleet).wall_us));

@@ -31,6 +31,7 @@ struct own_objection {
     struct objection_terms wanted; /* while it is pending */
     bool is_pending;
     bool awaits_lane;     /* an earlier word on it may still be on its way to the state */
+    bool needs_repeat;    /* that word frees less, and must not be taken for `wanted` */
     uint64_t told_us;     /* the block time of `stated` */
     uint64_t earliest_us; /* a report with an earlier block time is not `wanted` */
     uint64_t submit_ms;   /* monotonic; when the member submits it itself */
@@ -85,8 +86,8 @@ enum status own_objections_say_partner(struct fleet *fleet, const struct item_su
 enum status own_objections_say(struct fleet *fleet, const struct item_subject *subject,
                                const struct objection_terms *terms, struct refusal *ret_refusal) MUST_USE;
 
-/* A report against a list's subject has entered the queue. An objection to what was lately undone becomes pending, or a recovery would take
- * it for the undone one. */
+/* A report against a list's subject has entered the queue. An objection becomes pending if a recovery could take it for an old
+ * one, which was undone or replaced. */
 void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell);
 /* A retraction is about to enter the lane. It also withdraws an objection that is pending, or that would be submitted again. Fails as
  * own_objections_say does. */

@@ -223,7 +223,9 @@ static void listener_on_event(void *node, const struct replica_event *event) {
     if (port_replica(node) != NULL) own_objections_on_event(&listener, event);
 }
 
-static void submit_word(struct test_cluster *cluster, const struct item_subject *name, bool objects) {
+/* Without marks it is a withdrawal. */
+static void submit_marked(struct test_cluster *cluster, const struct item_subject *name,
+                          const struct report_marks *marks) {
     const struct slice observation = slice_of_text(OBSERVATION_UNBLOCK);
     struct question_id id;
     assert_int_equal(machine_subject_id(fleet_machine(&listener), name, &id), STATUS_OK);
@@ -232,9 +234,15 @@ static void submit_word(struct test_cluster *cluster, const struct item_subject 
                                             .subject = *name,
                                             .observation = observation,
                                             .loglik_count = 1,
-                                            .loglik = {-ITEM_LIMIT_QUANTA}}};
+                                            .loglik = {-ITEM_LIMIT_QUANTA},
+                                            .marks = marks != NULL ? *marks : (struct report_marks){0}}};
     const struct item withdrawal = {.kind = ITEM_RETRACT, .retract = {id, observation, *name}};
-    assert_int_equal(cluster_submit(cluster, 0, objects ? &objection : &withdrawal, slice_of(NULL, 0)), STATUS_OK);
+    assert_int_equal(cluster_submit(cluster, 0, marks != NULL ? &objection : &withdrawal, slice_of(NULL, 0)),
+                     STATUS_OK);
+}
+
+static void submit_word(struct test_cluster *cluster, const struct item_subject *name, bool objects) {
+    submit_marked(cluster, name, objects ? &(struct report_marks){0} : NULL);
 }
 
 static bool stands(const struct item_subject *name) {
@@ -290,6 +298,46 @@ static void an_old_queue_has_a_withdrawal_then_a_later_objection_stays(void **st
     expect_the_last_word_after_a_recovery(NEW_WITHDRAWAL);
 }
 
+/* The state has `stated` when a recovery finds `queued`. Ends count from the start. */
+static void expect_terms_after_a_recovery(struct report_marks stated, struct report_marks queued, bool is_new) {
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    struct replica_ports ports = cluster_ports(cluster->nodes);
+    stated.until_us += fleet_now(&listener).wall_us;
+    queued.until_us += fleet_now(&listener).wall_us;
+    submit_marked(cluster, &name, &stated);
+    cluster_run(cluster, SECOND_US);
+
+    ports.event = listener_on_event;
+    cluster_crash(cluster, 0);
+    cluster->nodes[0].ports = &ports;
+    cluster_start(cluster, 0, MEMORY_LOST);
+    submit_marked(cluster, &name, &queued);
+    const struct item_tell tell = {
+        .subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK), .marks = queued};
+    if (is_new) own_objections_hear_tell(&listener, &tell);
+    work(cluster, &listener, 300, SECOND_US / 10);
+
+    const struct report_marks last = is_new ? queued : stated;
+    assert_false(find(&listener, &name)->is_pending);
+    assert_int_equal(find(&listener, &name)->stated.reach, last.reach);
+    assert_int_equal(find(&listener, &name)->stated.until_s, last.until_us / SECOND_US);
+    own_objections_free(&listener.objections);
+    own_memory_free(&listener.memory);
+    cluster_free(cluster);
+}
+
+static void an_old_queue_has_a_lesser_objection_then_the_last_one_keeps_its_reach_and_end(void **state) {
+    (void)state;
+    const uint64_t hour_us = UINT64_C(3600) * SECOND_US;
+    const struct report_marks wide = {REACH_AND_BELOW, true, 2 * hour_us}, narrow = {REACH_ITSELF, true, 2 * hour_us},
+                              brief = {REACH_AND_BELOW, true, hour_us};
+    expect_terms_after_a_recovery(wide, narrow, false);
+    expect_terms_after_a_recovery(wide, brief, false);
+    expect_terms_after_a_recovery(wide, narrow, true);
+    expect_terms_after_a_recovery(wide, brief, true);
+}
+
 static void an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised(void **state) {
     (void)state;
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
@@ -323,6 +371,7 @@ int main(void) {
         cmocka_unit_test(it_is_repeated_with_a_lost_ledger_and_a_slow_clock_then_it_waits_for_its_own_report),
         cmocka_unit_test(an_old_queue_has_an_objection_that_was_undone_then_it_stays_undone),
         cmocka_unit_test(an_old_queue_has_a_withdrawal_then_a_later_objection_stays),
+        cmocka_unit_test(an_old_queue_has_a_lesser_objection_then_the_last_one_keeps_its_reach_and_end),
         cmocka_unit_test(an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
