@@ -1,7 +1,16 @@
 """The others replace a member's key while its node is down. They then refuse the only key that the node has."""
-from cluster import Cluster
+import time
+
+from cluster import Cluster, Member
 from group import check_ledgers, one_root, open_question, tell
 from roster import in_epoch, next_key, propose
+
+
+def has_peer(member: Member) -> bool:
+    try:
+        return bool(member.node.call("net_info")["peers"])
+    except OSError:
+        return False
 
 
 def main() -> None:
@@ -13,6 +22,11 @@ def main() -> None:
         for member in others:
             member.node.stop()
         cluster.wait_until(lambda: "other key" in away.node.said(), "it tries a key that is not approved")
+        others[0].node.start()
+        cluster.wait_until(lambda: away.node.said().count("other key") >= 2 and has_peer(others[0]), "it has one peer")
+        tries = away.node.said().count("other key")
+        time.sleep(20)  # twice the first wait
+        assert away.node.said().count("other key") == tries, "a node with a peer is restarted as often as one without"
         for member in others:
             member.node.start()
         cluster.wait_until(lambda: tell(away, question, "final") is None, "it is back with its present key")

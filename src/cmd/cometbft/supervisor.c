@@ -23,6 +23,7 @@ enum {
     SUPERVISOR_FAILURES_MAX = 3,
     /* CometBFT dials a lost peer every five to eight seconds. */
     SUPERVISOR_LONELY_ROUNDS = 20,
+    SUPERVISOR_DOUBLINGS_MAX = 6,
 };
 
 struct supervisor {
@@ -35,6 +36,7 @@ struct supervisor {
     struct processes processes;
     uint32_t failures;
     uint32_t lonely_rounds;
+    uint32_t doublings;        /* of the wait before the other key is tried */
     bool calls_with_newer_key; /* than it votes with */
     bool keeps_home;           /* for one restart */
     bool member_runs;
@@ -115,6 +117,7 @@ static int supervisor_write_home(struct supervisor *supervisor) {
     if (code == COMMAND_DONE) status = cometbft_home_write(config, &detail);
     memcpy(supervisor->key, config->secret + SECRET_BYTES - KEY_BYTES, KEY_BYTES);
     supervisor->calls_with_newer_key = false;
+    supervisor->doublings = 0;
     node_config_wipe(config);
     (void)snprintf(supervisor->home, sizeof supervisor->home, "%s/" COMETBFT_HOME, config->directory);
     return status == STATUS_OK ? code : command_refuse(invocation, status_name(status), "%s", detail.text);
@@ -159,7 +162,8 @@ static bool supervisor_member_is_alone(const struct supervisor *supervisor) {
     return is_alone;
 }
 
-/* Whether the node has long reached fewer than half of those whom its member reaches. */
+/* Whether the node has long reached fewer than half of those whom its member reaches. One peer may be enough to pass everything
+ * on, so a node that has one is disturbed ever more seldom. */
 static bool supervisor_node_is_refused(struct supervisor *supervisor, const char *rpc) {
     json_t *status = supervisor_ask(supervisor->client, "/v1/status");
     const json_t *members = json_object_get(status, "peers");
@@ -171,7 +175,8 @@ static bool supervisor_node_is_refused(struct supervisor *supervisor, const char
         supervisor->lonely_rounds++;
     else if (supervisor->lonely_rounds > 0)
         supervisor->lonely_rounds--;
-    return supervisor->lonely_rounds >= SUPERVISOR_LONELY_ROUNDS;
+    return supervisor->lonely_rounds >= (uint32_t)SUPERVISOR_LONELY_ROUNDS
+                                            << (peers == 0 ? 0 : supervisor->doublings);
 }
 
 /* Once the others have replaced a key, they refuse it, even to a node that still lacks those blocks. Before that they refuse the new
@@ -188,6 +193,7 @@ static const char *supervisor_try_other_key(struct supervisor *supervisor, const
     if (!is_written) return NULL;
     supervisor->calls_with_newer_key = is_newer;
     supervisor->keeps_home = true;
+    if (supervisor->doublings < SUPERVISOR_DOUBLINGS_MAX) supervisor->doublings++;
     return "the node reaches too few others; restarting it with the member's other key";
 }
 
