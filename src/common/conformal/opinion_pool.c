@@ -159,7 +159,7 @@ static int64_t opinion_start(const struct opinion_pool *pool, uint32_t w) {
 
 /* Upper bounds on the loss's curvature, by Cauchy and Schwarz. A step of the slope over these can't overshoot. */
 static void opinion_bound_curvatures(const struct opinion_pool *pool, const struct opinion_lesson *lesson,
-                                     int64_t *sums) {
+                                     int64_t *sums, uint32_t count) {
     for (uint32_t i = 0; i < lesson->count; i++) {
         if (lesson->known[i].truth < 0) continue;
         const struct opinion_say *says = opinion_says_on(pool, lesson, i), *say;
@@ -170,8 +170,7 @@ static void opinion_bound_curvatures(const struct opinion_pool *pool, const stru
         for (uint32_t c = 0; c < pool->classes; c++)
             sums[pool->members + c] += OPINION_STRENGTH_ONE * (OPINION_STRENGTH_ONE + totals[c]);
     }
-    for (uint32_t w = 0; w < pool->members + pool->classes; w++)
-        sums[w] = 3 + sums[w] / OPINION_STRENGTH_ONE / OPINION_STRENGTH_ONE / 2;
+    for (uint32_t w = 0; w < count; w++) sums[w] = 3 + sums[w] / OPINION_STRENGTH_ONE / OPINION_STRENGTH_ONE / 2;
 }
 
 static void opinion_find_slopes(const struct opinion_pool *pool, const struct opinion_lesson *lesson,
@@ -200,7 +199,7 @@ static void opinion_descend(struct opinion_pool *pool, const struct opinion_less
     int64_t curvatures[OPINION_WEIGHTS_MAX] = {0}, moves[OPINION_WEIGHTS_MAX] = {0};
     int64_t ahead[OPINION_WEIGHTS_MAX] = {0}, slopes[OPINION_WEIGHTS_MAX] = {0};
     bool is_flat = false;
-    opinion_bound_curvatures(pool, lesson, curvatures);
+    opinion_bound_curvatures(pool, lesson, curvatures, count);
     for (int64_t step = 0, run = 0; step < OPINION_STEPS_MAX && !is_flat; step++) {
         int128 climb = 0;
         for (uint32_t w = 0; w < count; w++) ahead[w] = pool->weights[w] + moves[w] * run / (run + 3);
