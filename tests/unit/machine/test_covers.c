@@ -167,16 +167,22 @@ static void cover_model_check_url(const struct cover_model *model, const struct 
         assert_false(is_listed);
 }
 
-/* Entries of URLs that only repeat the dispute about their domain, and so hold nothing further back. */
+/* Entries that only repeat the dispute about their domain, and so hold nothing further back: those of URLs, and of names whose entry is
+ * there for what lies below them. */
 static uint32_t cover_model_repeated(const struct cover_model *model, const struct stage *stage) {
     uint32_t count = 0;
-    for (uint32_t url = MODEL_FIRST_URL; url < MODEL_SUBJECTS; url++) {
-        const struct machine_finding found = covers_test_find(stage, model->texts[url]);
-        if (found.place != LIST_DISPUTED || !slice_equal(found.entry.subject, slice_of_text(model->texts[url])))
+    for (uint32_t subject = MODEL_NETWORKS; subject < MODEL_SUBJECTS; subject++) {
+        const struct machine_finding found = covers_test_find(stage, model->texts[subject]);
+        const uint32_t parent = model->parents[subject];
+        if (found.place != LIST_DISPUTED || !slice_equal(found.entry.subject, slice_of_text(model->texts[subject])))
             continue;
-        count += machine_subject_holder(machine_of(stage), found.subjects[0]) == MEMBERS_MAX &&
-                 (cover_model_place(model, stage, model->parents[url], true) == LIST_DISPUTED ||
-                  cover_model_place(model, stage, model->parents[url], false) == LIST_DISPUTED);
+        if (parent == MODEL_NONE || machine_subject_holder(machine_of(stage), found.subjects[0]) != MEMBERS_MAX)
+            continue;
+        const bool is_inherited = cover_model_place(model, stage, parent, true) == LIST_DISPUTED;
+        if (subject >= MODEL_FIRST_URL)
+            count += is_inherited || cover_model_place(model, stage, parent, false) == LIST_DISPUTED;
+        else
+            count += is_inherited && found.entry.below.is_said;
     }
     return count;
 }
