@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "crypto/sha256.h"
+#include "sim/hosts/hosts.h"
 #include "sim/world.h"
 
 /* --- sets of hashes, open addressing --- */
@@ -136,6 +137,7 @@ static bool evidence_is_settled(struct sim_member *body, const struct word *word
     if (word->item.kind == ITEM_TELL && word->item.tell.marks.until_us != 0 && status == STATUS_EXPIRED) return true;
     /* A retraction has its way if the report is not in the state. */
     if (word->item.kind == ITEM_RETRACT && status == STATUS_UNKNOWN_OBSERVATION) return true;
+    if (sim_owner_objects_again(body->sim, word->author, &word->item)) return true;
     return status == STATUS_DUPLICATE_OBSERVATION || status == STATUS_SEALED || status == STATUS_QUESTION_CLOSED ||
            status == STATUS_QUESTION_EXISTS;
 }

@@ -25,6 +25,8 @@ void sim_hosts_on_event(struct sim *sim, const struct sim_event *event);
 /* A member's life. Its replica's events also come while it is restored. */
 void sim_fleet_start(struct sim_member *body);
 void sim_fleet_hear(struct sim_member *body, const struct replica_event *event);
+/* Whether the item withdraws an objection, and its owner's last word is that objection. */
+bool sim_owner_objects_again(const struct sim *sim, uint32_t member, const struct item *item);
 void sim_fleet_committed(struct sim_member *body);
 void sim_fleet_stop(struct sim_member *body);
 /* The member is about to start from the old copy of its ledger. */

@@ -214,6 +214,16 @@ static void owner_unblock(struct sim_host *host) {
     if (prng_chance(owner_prng(host), 2, 3)) owner_submit(body, &item);
 }
 
+bool sim_owner_objects_again(const struct sim *sim, uint32_t member, const struct item *item) {
+    if (sim->hosts == NULL || item->kind != ITEM_RETRACT ||
+        !slice_equal(item->retract.observation, slice_of_text(OBSERVATION_UNBLOCK)))
+        return false;
+    for (uint32_t i = 0; i < MODEL_NARROW; i++)
+        if (slice_equal(item->retract.subject.text, slice_of_text(model_subjects[i])))
+            return model_objects(sim->hosts->model, member, i);
+    return false;
+}
+
 /* Of the report that the member makes for its hosts. */
 static void owner_retract_report(struct sim_member *body, int subject) {
     struct sim_fleet *place = sim_fleet_of(body);
