@@ -258,8 +258,10 @@ static void own_objections_follow(struct fleet *fleet) {
     }
     machine_subjects_each(fleet_machine(fleet), NULL, own_objections_hear_row, fleet);
     /* The file does not say which report came before a word, so in doubt the word is submitted again. */
-    for (size_t i = 0; is_first && i < all->count; i++)
+    for (size_t i = 0; is_first && i < all->count; i++) {
         own_objection_await_report(all->at[i], all->at[i]->earliest_us);
+        all->at[i]->doubts_terms = all->at[i]->is_pending;
+    }
 }
 
 /* Ends come by the member's clock, since a halted group ends nothing. */
@@ -446,19 +448,26 @@ static bool own_objections_is_recovering(struct fleet *fleet) {
     return replica.is_asking || replica.lane_closed || fleet->objections.doubts_queue;
 }
 
-void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell) {
-    struct refusal refusal;
+/* What that report would state if it were executed now. All zeros if it is no objection. */
+static struct objection_terms own_objections_terms_of(struct fleet *fleet, const struct item_tell *tell) {
     struct machine_topic topic;
     if (!slice_equal(tell->observation, slice_of_text(OBSERVATION_UNBLOCK)) ||
         machine_find_topic(fleet_machine(fleet), tell->subject.topic, &topic) != STATUS_OK)
-        return;
-    const bool looks_stale = own_objections_stands(fleet, &tell->subject)
-                                 ? own_objections_is_recovering(fleet)
-                                 : own_objections_was_undone(fleet, &tell->subject);
-    if (!looks_stale) return;
+        return (struct objection_terms){0};
     uint64_t now_us = fleet_now(fleet).wall_us;
     uint64_t end_us = machine_end_us(now_us, tell->marks.until_us, own_objections_lifetime_us(&topic.record));
-    const struct objection_terms terms = {now_us / 1000000, end_us / 1000000, tell->marks.reach};
+    return (struct objection_terms){now_us / 1000000, end_us / 1000000, tell->marks.reach};
+}
+
+static bool own_objections_would_doubt(struct fleet *fleet, const struct item_subject *name) {
+    if (!own_objections_stands(fleet, name)) return own_objections_was_undone(fleet, name);
+    return own_objections_is_recovering(fleet) || own_objections_find(&fleet->objections, name)->doubts_terms;
+}
+
+void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell) {
+    struct refusal refusal;
+    const struct objection_terms terms = own_objections_terms_of(fleet, tell);
+    if (terms.until_s == 0 || !own_objections_would_doubt(fleet, &tell->subject)) return;
     if (own_objections_say(fleet, &tell->subject, &terms, &refusal) != STATUS_OK)
         node_log(LOG_ERROR, "%s", refusal.detail);
 }
@@ -475,14 +484,15 @@ enum status own_objections_retract(struct fleet *fleet, const struct item_subjec
 
 /* Events. */
 
-/* Whether that report would free fewer names than the terms do, or for less long. */
-static bool own_objection_is_cut_by(const struct objection_terms *terms, const struct item *item) {
-    if (terms->until_s == 0 || item->kind != ITEM_TELL ||
-        !slice_equal(item->tell.observation, slice_of_text(OBSERVATION_UNBLOCK)))
-        return false;
-    const struct report_marks *marks = &item->tell.marks;
-    return (marks->reach != terms->reach && marks->reach != REACH_AND_BELOW) ||
-           (marks->until_us > 0 && marks->until_us / 1000000 < terms->until_s);
+/* Whether both are objections, and the first leaves out names or time that the second frees. */
+static bool objection_terms_fall_short(const struct objection_terms *these, const struct objection_terms *those) {
+    if (these->until_s == 0 || those->until_s == 0) return false;
+    return (these->reach != those->reach && these->reach != REACH_AND_BELOW) || these->until_s < those->until_s;
+}
+
+static void objection_terms_widen(struct objection_terms *terms, const struct objection_terms *other) {
+    if (terms->reach != other->reach) terms->reach = REACH_AND_BELOW;
+    terms->until_s = num_max_u64(terms->until_s, other->until_s);
 }
 
 /* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
@@ -492,7 +502,7 @@ static void own_objections_await_moved(struct fleet *fleet, const struct item *i
     if (name == NULL || !own_objections_seek(&fleet->objections, name, &at)) return;
     struct own_objection *objection = fleet->objections.at[at];
     objection->awaits_lane = true;
-    objection->needs_repeat |= objection->is_pending && own_objection_is_cut_by(&objection->wanted, item);
+    objection->doubts_terms = objection->is_pending;
     objection->submit_ms = num_min_u64(objection->submit_ms, fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS);
 }
 
@@ -511,10 +521,12 @@ static void own_objections_overrule_queued(void *context, struct replica_place p
         !slice_equal(objects ? item.tell.observation : item.retract.observation, slice_of_text(OBSERVATION_UNBLOCK)))
         return;
     const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
-    const struct objection_terms last = known != NULL ? known->stated : (struct objection_terms){0};
+    struct objection_terms last = known != NULL ? known->stated : (struct objection_terms){0};
     const bool reverses = objects != (last.until_s > 0) && (!objects || own_objections_was_undone(fleet, name));
-    const bool is_stale =
-        (known == NULL || !known->is_pending) && (reverses || own_objection_is_cut_by(&last, &item));
+    const struct objection_terms queued = objects ? own_objections_terms_of(fleet, &item.tell) : last;
+    const bool cuts = objection_terms_fall_short(&queued, &last);
+    if (cuts) objection_terms_widen(&last, &queued); /* either may be the newer one */
+    const bool is_stale = (known == NULL || !known->is_pending) && (reverses || cuts);
     if (is_stale && own_objections_say_soon(fleet, name, &last, &refusal) != STATUS_OK)
         node_log(LOG_ERROR, "%s", refusal.detail);
     own_objections_await_moved(fleet, &item);
@@ -545,7 +557,8 @@ void own_objections_on_event(struct fleet *fleet, const struct replica_event *ev
 static bool own_objection_is_stated(const struct own_objection *objection) {
     const struct objection_terms *wanted = &objection->wanted, *stated = &objection->stated;
     if (wanted->until_s == 0 || stated->until_s == 0) return wanted->until_s == stated->until_s;
-    if (objection->needs_repeat || objection->told_us < objection->earliest_us) return false;
+    if (objection->doubts_terms && objection_terms_fall_short(stated, wanted)) return false;
+    if (objection->told_us < objection->earliest_us) return false;
     return wanted->reach == stated->reach || stated->since_s >= wanted->since_s;
 }
 
@@ -617,11 +630,11 @@ void own_objections_work(struct fleet *fleet) {
         struct own_objection *objection = all->at[i];
         if (!objection->is_pending) continue;
         if (own_objection_is_stated(objection) && (is_idle || !(objection->awaits_lane || all->doubts_queue))) {
-            objection->is_pending = false;
+            objection->is_pending = objection->doubts_terms = false;
             own_objections_note_change(fleet, objection);
             has_settled = true;
         } else if (is_idle && now_ms >= objection->submit_ms && !PLANTED_BUG(OBJECTION_NOT_SUBMITTED)) {
-            objection->needs_repeat = false;
+            objection->doubts_terms = false;
             objection->submit_ms = now_ms + OBJECTIONS_RETRY_MS;
             /* The clock may have been set back since it was said. */
             own_objection_await_report(objection, num_min_u64(objection->earliest_us, fleet_now(fleet).wall_us));

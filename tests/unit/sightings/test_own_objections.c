@@ -299,12 +299,14 @@ static void an_old_queue_has_a_withdrawal_then_a_later_objection_stays(void **st
 }
 
 /* The state has `stated` when a recovery finds `queued`. Ends count from the start. */
-static void expect_terms_after_a_recovery(struct report_marks stated, struct report_marks queued, bool is_new) {
+static void expect_terms_after_a_recovery(struct report_marks stated, struct report_marks queued, bool is_new,
+                                          struct report_marks last) {
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
     struct test_cluster *cluster = start(&listener);
     struct replica_ports ports = cluster_ports(cluster->nodes);
     stated.until_us += fleet_now(&listener).wall_us;
     queued.until_us += fleet_now(&listener).wall_us;
+    last.until_us += fleet_now(&listener).wall_us;
     submit_marked(cluster, &name, &stated);
     cluster_run(cluster, SECOND_US);
 
@@ -318,7 +320,6 @@ static void expect_terms_after_a_recovery(struct report_marks stated, struct rep
     if (is_new) own_objections_hear_tell(&listener, &tell);
     work(cluster, &listener, 300, SECOND_US / 10);
 
-    const struct report_marks last = is_new ? queued : stated;
     assert_false(find(&listener, &name)->is_pending);
     assert_int_equal(find(&listener, &name)->stated.reach, last.reach);
     assert_int_equal(find(&listener, &name)->stated.until_s, last.until_us / SECOND_US);
@@ -332,10 +333,35 @@ static void an_old_queue_has_a_lesser_objection_then_the_last_one_keeps_its_reac
     const uint64_t hour_us = UINT64_C(3600) * SECOND_US;
     const struct report_marks wide = {REACH_AND_BELOW, true, 2 * hour_us}, narrow = {REACH_ITSELF, true, 2 * hour_us},
                               brief = {REACH_AND_BELOW, true, hour_us};
-    expect_terms_after_a_recovery(wide, narrow, false);
-    expect_terms_after_a_recovery(wide, brief, false);
-    expect_terms_after_a_recovery(wide, narrow, true);
-    expect_terms_after_a_recovery(wide, brief, true);
+    expect_terms_after_a_recovery(wide, narrow, false, wide);
+    expect_terms_after_a_recovery(wide, brief, false, wide);
+    expect_terms_after_a_recovery(brief, narrow, false, wide);
+    expect_terms_after_a_recovery(wide, narrow, true, narrow);
+    expect_terms_after_a_recovery(wide, brief, true, brief);
+}
+
+static void expect_the_end_after_a_restart(bool is_new) {
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const uint64_t said_s = object(&listener, &name);
+    const struct item_tell brief = {.subject = name,
+                                    .observation = slice_of_text(OBSERVATION_UNBLOCK),
+                                    .marks = {.until_us = (said_s + 600) * SECOND_US}};
+    listener.objections.follows_state = false; /* as when the file has just been read */
+    work(cluster, &listener, 1, SECOND_US);
+    submit_marked(cluster, &name, &brief.marks);
+    if (is_new) own_objections_hear_tell(&listener, &brief);
+    work(cluster, &listener, 15, SECOND_US);
+    assert_false(find(&listener, &name)->is_pending);
+    assert_int_equal(find(&listener, &name)->stated.until_s, said_s + (is_new ? 600 : 3600));
+    own_objections_free(&listener.objections);
+    cluster_free(cluster);
+}
+
+static void a_briefer_report_follows_a_restart_then_it_counts_only_if_it_is_new(void **state) {
+    (void)state;
+    expect_the_end_after_a_restart(false);
+    expect_the_end_after_a_restart(true);
 }
 
 static void an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised(void **state) {
@@ -372,6 +398,7 @@ int main(void) {
         cmocka_unit_test(an_old_queue_has_an_objection_that_was_undone_then_it_stays_undone),
         cmocka_unit_test(an_old_queue_has_a_withdrawal_then_a_later_objection_stays),
         cmocka_unit_test(an_old_queue_has_a_lesser_objection_then_the_last_one_keeps_its_reach_and_end),
+        cmocka_unit_test(a_briefer_report_follows_a_restart_then_it_counts_only_if_it_is_new),
         cmocka_unit_test(an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
