@@ -120,6 +120,15 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
     def is_named() -> bool:
         return re.search(rf"(file |/){re.escape(name)}[ ,:]", said_by_status(copy)) is not None
 
+    def has_halted() -> bool:
+        """A write to the ledger may come before the member looks at its files."""
+        if copy.process.poll() is None:
+            return False
+        said = (copy.root / "log").read_text()
+        assert name.startswith("ledger.db"), said
+        assert copy.process.returncode == 1 and "the ledger can't be written" in said, said
+        return True
+
     def report(subject: str) -> None:
         """On a busy machine, the first try may leave it in the spool."""
         run("report", *host, subject)
@@ -136,7 +145,7 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
         await_pass(copy.metrics, "files")
     path.unlink(missing_ok=True) if is_deleted else path.write_bytes(b"")
     if row not in MADE_AT_A_START | NEEDLESS and not (is_deleted and row in MAY_BE_DELETED):
-        Cluster.wait_until(lambda: is_back() or is_named(), f"{what}, and is back or named")
+        Cluster.wait_until(lambda: is_back() or is_named() or has_halted(), f"{what}, and is back or named")
         return
     stop(copy)
     copy.start()
