@@ -404,6 +404,7 @@ enum status own_objections_say(struct fleet *fleet, const struct item_subject *s
         return status;
     }
     objection->awaits_lane = was_pending;
+    objection->is_guess = false;
     bool may_be_on_its_way = was_pending && was.until_s > 0;
     own_objection_await_report(objection, may_be_on_its_way ? objection->earliest_us : fleet_now(fleet).wall_us);
     objection->submit_ms = fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS;
@@ -492,7 +493,8 @@ static bool objection_terms_fall_short(const struct objection_terms *these, cons
 
 static void objection_terms_widen(struct objection_terms *terms, const struct objection_terms *other) {
     if (terms->reach != other->reach) terms->reach = REACH_AND_BELOW;
-    terms->until_s = num_max_u64(terms->until_s, other->until_s);
+    if (other->until_s > terms->until_s)
+        *terms = (struct objection_terms){other->since_s, other->until_s, terms->reach};
 }
 
 /* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
@@ -506,30 +508,53 @@ static void own_objections_await_moved(struct fleet *fleet, const struct item *i
     objection->submit_ms = num_min_u64(objection->submit_ms, fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS);
 }
 
-/* An old copy of the ledger may queue a word that was sent long ago. If none is pending, the state has the owner's last one, which is
- * said again behind it. In doubt an objection stays, so it is withdrawn only if the member remembers an undo. */
-static void own_objections_overrule_queued(void *context, struct replica_place place, struct slice bytes) {
-    struct fleet *fleet = context;
-    struct reader reader = reader_of(bytes);
+static bool own_objections_is_word(const struct item *item) {
+    return item_subject_of(item) != NULL &&
+           slice_equal(item->kind == ITEM_TELL ? item->tell.observation : item->retract.observation,
+                       slice_of_text(OBSERVATION_UNBLOCK));
+}
+
+/* A recovery brings back a word that may be old. Unless the owner's own is pending, the last known one is said again behind it. Of two
+ * objections either may be the newer, so all that they free is kept. One is withdrawn only if the member remembers an undo. */
+static void own_objections_overrule(struct fleet *fleet, const struct item *word) {
+    const struct item_subject *name = item_subject_of(word);
+    const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
+    const bool objects = word->kind == ITEM_TELL, is_pending = known != NULL && known->is_pending;
     struct refusal refusal;
+    if (is_pending && !known->is_guess) return;
+    struct objection_terms last = known != NULL ? *own_objection_terms(known) : (struct objection_terms){0};
+    const struct objection_terms back = objects ? own_objections_terms_of(fleet, &word->tell) : last;
+    const bool reverses = objects != (last.until_s > 0) && (!objects || own_objections_was_undone(fleet, name));
+    if (objection_terms_fall_short(&back, &last) || (is_pending && objection_terms_fall_short(&last, &back)))
+        objection_terms_widen(&last, &back);
+    else if (!reverses)
+        return;
+    if (own_objections_say_soon(fleet, name, &last, &refusal) == STATUS_OK)
+        own_objections_place(&fleet->objections, name)->is_guess = true;
+    else
+        node_log(LOG_ERROR, "%s", refusal.detail);
+}
+
+/* An old copy of the ledger may queue a word that was sent long ago. */
+static void own_objections_overrule_queued(void *context, struct replica_place place, struct slice bytes) {
+    struct reader reader = reader_of(bytes);
     struct item item;
     (void)place;
-    if (item_take(&reader, &item, NULL) != STATUS_OK) return;
-    const struct item_subject *name = item_subject_of(&item);
-    const bool objects = item.kind == ITEM_TELL;
-    if (name == NULL ||
-        !slice_equal(objects ? item.tell.observation : item.retract.observation, slice_of_text(OBSERVATION_UNBLOCK)))
-        return;
-    const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
-    struct objection_terms last = known != NULL ? known->stated : (struct objection_terms){0};
-    const bool reverses = objects != (last.until_s > 0) && (!objects || own_objections_was_undone(fleet, name));
-    const struct objection_terms queued = objects ? own_objections_terms_of(fleet, &item.tell) : last;
-    const bool cuts = objection_terms_fall_short(&queued, &last);
-    if (cuts) objection_terms_widen(&last, &queued); /* either may be the newer one */
-    const bool is_stale = (known == NULL || !known->is_pending) && (reverses || cuts);
-    if (is_stale && own_objections_say_soon(fleet, name, &last, &refusal) != STATUS_OK)
-        node_log(LOG_ERROR, "%s", refusal.detail);
-    own_objections_await_moved(fleet, &item);
+    if (item_take(&reader, &item, NULL) != STATUS_OK || !own_objections_is_word(&item)) return;
+    own_objections_overrule(context, &item);
+    own_objections_await_moved(context, &item);
+}
+
+/* The replica drops a returned withdrawal that is old, but may let an old objection pass. What moves in a closed lane is the queue,
+ * which is judged when it leaves. */
+static void own_objections_overrule_moved(struct fleet *fleet, const struct item *item) {
+    if (item->kind == ITEM_TELL && own_objections_is_word(item)) {
+        struct replica_status replica;
+        replica_status(fleet_replica(fleet), &replica);
+        if (!replica.lane_closed && own_objections_stands(fleet, &item->tell.subject))
+            own_objections_overrule(fleet, item);
+    }
+    if (fleet->objections.follows_state) own_objections_await_moved(fleet, item);
 }
 
 void own_objections_on_event(struct fleet *fleet, const struct replica_event *event) {
@@ -540,9 +565,9 @@ void own_objections_on_event(struct fleet *fleet, const struct replica_event *ev
         all->doubts_queue = false;
         replica_each_waiting(fleet_replica(fleet), own_objections_overrule_queued, fleet);
     }
-    if (!all->follows_state) return;
     if (event->kind == EVENT_ITEM_MOVED && event->status == STATUS_OK)
-        own_objections_await_moved(fleet, event->moved->item);
+        own_objections_overrule_moved(fleet, event->moved->item);
+    if (!all->follows_state) return;
     if (event->kind == EVENT_EXECUTED && event->height == all->height + 1) all->height++;
     if (event->kind != EVENT_BELIEF || event->change->belief->topic.bytes == 0) return;
     const struct record_belief *belief = event->change->belief;

@@ -250,6 +250,17 @@ static bool stands(const struct item_subject *name) {
     return found != NULL && own_objection_terms(found)->until_s > 0;
 }
 
+/* Once the group has what was submitted so far. */
+static void lose_memory(struct test_cluster *cluster) {
+    static struct replica_ports ports;
+    cluster_run(cluster, SECOND_US);
+    ports = cluster_ports(cluster->nodes);
+    ports.event = listener_on_event;
+    cluster_crash(cluster, 0);
+    cluster->nodes[0].ports = &ports;
+    cluster_start(cluster, 0, MEMORY_LOST);
+}
+
 enum queued { OLD_OBJECTION, OBJECTION_AFTER_UNDO, NEW_OBJECTION, OLD_WITHDRAWAL, NEW_WITHDRAWAL };
 
 /* An old word is in the queue without the fleet having heard of it, as in an old copy of the ledger. */
@@ -257,18 +268,12 @@ static void expect_the_last_word_after_a_recovery(enum queued queued) {
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
     const bool objects = queued <= NEW_OBJECTION, must_stand = queued != OLD_OBJECTION && queued != NEW_WITHDRAWAL;
     struct test_cluster *cluster = start(&listener);
-    struct replica_ports ports = cluster_ports(cluster->nodes);
     struct refusal refusal;
     struct subject subject;
     subject_of(name.text, &subject);
     if (queued <= OBJECTION_AFTER_UNDO) own_memory_undo(&listener, &subject);
     if (!objects) submit_word(cluster, &name, true);
-    cluster_run(cluster, SECOND_US);
-
-    ports.event = listener_on_event;
-    cluster_crash(cluster, 0);
-    cluster->nodes[0].ports = &ports;
-    cluster_start(cluster, 0, MEMORY_LOST);
+    lose_memory(cluster);
     if (queued == NEW_WITHDRAWAL) assert_int_equal(own_objections_retract(&listener, &name, &refusal), STATUS_OK);
     submit_word(cluster, &name, objects);
     const struct item_tell tell = {.subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK)};
@@ -298,34 +303,32 @@ static void an_old_queue_has_a_withdrawal_then_a_later_objection_stays(void **st
     expect_the_last_word_after_a_recovery(NEW_WITHDRAWAL);
 }
 
+static void expect_settled_and_end(struct test_cluster *cluster, const struct item_subject *name,
+                                   struct report_marks last) {
+    work(cluster, &listener, 300, SECOND_US / 10);
+    assert_false(find(&listener, name)->is_pending);
+    assert_int_equal(find(&listener, name)->stated.reach, last.reach);
+    assert_int_equal(find(&listener, name)->stated.until_s, last.until_us / SECOND_US);
+    own_objections_free(&listener.objections);
+    own_memory_free(&listener.memory);
+    cluster_free(cluster);
+}
+
 /* The state has `stated` when a recovery finds `queued`. Ends count from the start. */
 static void expect_terms_after_a_recovery(struct report_marks stated, struct report_marks queued, bool is_new,
                                           struct report_marks last) {
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
     struct test_cluster *cluster = start(&listener);
-    struct replica_ports ports = cluster_ports(cluster->nodes);
     stated.until_us += fleet_now(&listener).wall_us;
     queued.until_us += fleet_now(&listener).wall_us;
     last.until_us += fleet_now(&listener).wall_us;
     submit_marked(cluster, &name, &stated);
-    cluster_run(cluster, SECOND_US);
-
-    ports.event = listener_on_event;
-    cluster_crash(cluster, 0);
-    cluster->nodes[0].ports = &ports;
-    cluster_start(cluster, 0, MEMORY_LOST);
+    lose_memory(cluster);
     submit_marked(cluster, &name, &queued);
     const struct item_tell tell = {
         .subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK), .marks = queued};
     if (is_new) own_objections_hear_tell(&listener, &tell);
-    work(cluster, &listener, 300, SECOND_US / 10);
-
-    assert_false(find(&listener, &name)->is_pending);
-    assert_int_equal(find(&listener, &name)->stated.reach, last.reach);
-    assert_int_equal(find(&listener, &name)->stated.until_s, last.until_us / SECOND_US);
-    own_objections_free(&listener.objections);
-    own_memory_free(&listener.memory);
-    cluster_free(cluster);
+    expect_settled_and_end(cluster, &name, last);
 }
 
 static void an_old_queue_has_a_lesser_objection_then_the_last_one_keeps_its_reach_and_end(void **state) {
@@ -338,6 +341,51 @@ static void an_old_queue_has_a_lesser_objection_then_the_last_one_keeps_its_reac
     expect_terms_after_a_recovery(brief, narrow, false, wide);
     expect_terms_after_a_recovery(wide, narrow, true, narrow);
     expect_terms_after_a_recovery(wide, brief, true, brief);
+}
+
+static struct report_marks marks_for(enum reach_of_name reach, uint64_t seconds) {
+    return (struct report_marks){reach, true, fleet_now(&listener).wall_us + seconds * SECOND_US};
+}
+
+static void an_old_queue_has_an_objection_behind_a_withdrawal_then_its_reach_is_kept(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks stated = marks_for(REACH_ITSELF, 7200), queued = marks_for(REACH_AND_BELOW, 3600),
+                              all = marks_for(REACH_AND_BELOW, 7200);
+    submit_marked(cluster, &name, &stated);
+    lose_memory(cluster);
+    submit_word(cluster, &name, false);
+    submit_marked(cluster, &name, &queued);
+    expect_settled_and_end(cluster, &name, all);
+}
+
+static void a_lesser_objection_returns_behind_a_settled_one_then_that_is_made_again(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks wide = marks_for(REACH_AND_BELOW, 3600), narrow = marks_for(REACH_ITSELF, 3600);
+    const struct item returned = {
+        .kind = ITEM_TELL,
+        .tell = {.subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK), .marks = narrow}};
+    const struct hashed_item moved = {.item = &returned};
+    submit_marked(cluster, &name, &wide);
+    cluster_run(cluster, SECOND_US);
+    fleet_on_event(&listener, &(struct replica_event){.kind = EVENT_ITEM_MOVED, .moved = &moved});
+    submit_marked(cluster, &name, &narrow);
+    expect_settled_and_end(cluster, &name, wide);
+}
+
+static void a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    submit_marked(cluster, &name, &(struct report_marks){.reach = REACH_AND_BELOW});
+    work(cluster, &listener, 10, SECOND_US);
+    const uint64_t end_us = (find(&listener, &name)->stated.until_s + 3) * SECOND_US;
+    lose_memory(cluster);
+    submit_marked(cluster, &name, &(struct report_marks){REACH_ITSELF, true, end_us});
+    expect_settled_and_end(cluster, &name, (struct report_marks){REACH_AND_BELOW, true, end_us});
 }
 
 static void expect_the_end_after_a_restart(bool is_new) {
@@ -398,6 +446,9 @@ int main(void) {
         cmocka_unit_test(an_old_queue_has_an_objection_that_was_undone_then_it_stays_undone),
         cmocka_unit_test(an_old_queue_has_a_withdrawal_then_a_later_objection_stays),
         cmocka_unit_test(an_old_queue_has_a_lesser_objection_then_the_last_one_keeps_its_reach_and_end),
+        cmocka_unit_test(an_old_queue_has_an_objection_behind_a_withdrawal_then_its_reach_is_kept),
+        cmocka_unit_test(a_lesser_objection_returns_behind_a_settled_one_then_that_is_made_again),
+        cmocka_unit_test(a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there),
         cmocka_unit_test(a_briefer_report_follows_a_restart_then_it_counts_only_if_it_is_new),
         cmocka_unit_test(an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised),
     };
