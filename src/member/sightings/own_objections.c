@@ -514,18 +514,18 @@ static bool own_objections_is_word(const struct item *item) {
                        slice_of_text(OBSERVATION_UNBLOCK));
 }
 
-/* A recovery brings back a word that may be old. Unless the owner's own is pending, the last known one is said again behind it. Of two
+/* A recovery brings back a word that may be old. If none is pending, the last known one is said again behind it. Of two
  * objections either may be the newer, so all that they free is kept. One is withdrawn only if the member remembers an undo. */
 static void own_objections_overrule(struct fleet *fleet, const struct item *word) {
     const struct item_subject *name = item_subject_of(word);
     const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
-    const bool objects = word->kind == ITEM_TELL, is_pending = known != NULL && known->is_pending;
+    const bool objects = word->kind == ITEM_TELL;
     struct refusal refusal;
-    if (is_pending && !known->is_guess) return;
-    struct objection_terms last = known != NULL ? *own_objection_terms(known) : (struct objection_terms){0};
+    if (known != NULL && known->is_pending) return;
+    struct objection_terms last = known != NULL ? known->stated : (struct objection_terms){0};
     const struct objection_terms back = objects ? own_objections_terms_of(fleet, &word->tell) : last;
     const bool reverses = objects != (last.until_s > 0) && (!objects || own_objections_was_undone(fleet, name));
-    if (objection_terms_fall_short(&back, &last) || (is_pending && objection_terms_fall_short(&last, &back)))
+    if (objection_terms_fall_short(&back, &last))
         objection_terms_widen(&last, &back);
     else if (!reverses)
         return;
@@ -548,13 +548,11 @@ static void own_objections_overrule_queued(void *context, struct replica_place p
 /* The replica drops a returned withdrawal that is old, but may let an old objection pass. What moves in a closed lane is the queue,
  * which is judged when it leaves. */
 static void own_objections_overrule_moved(struct fleet *fleet, const struct item *item) {
-    if (item->kind == ITEM_TELL && own_objections_is_word(item)) {
-        struct replica_status replica;
-        replica_status(fleet_replica(fleet), &replica);
-        if (!replica.lane_closed && own_objections_stands(fleet, &item->tell.subject))
-            own_objections_overrule(fleet, item);
-    }
-    if (fleet->objections.follows_state) own_objections_await_moved(fleet, item);
+    struct replica_status replica;
+    if (item->kind != ITEM_TELL || !own_objections_is_word(item)) return;
+    replica_status(fleet_replica(fleet), &replica);
+    if (!replica.lane_closed && own_objections_stands(fleet, &item->tell.subject))
+        own_objections_overrule(fleet, item);
 }
 
 void own_objections_on_event(struct fleet *fleet, const struct replica_event *event) {
@@ -565,8 +563,10 @@ void own_objections_on_event(struct fleet *fleet, const struct replica_event *ev
         all->doubts_queue = false;
         replica_each_waiting(fleet_replica(fleet), own_objections_overrule_queued, fleet);
     }
-    if (event->kind == EVENT_ITEM_MOVED && event->status == STATUS_OK)
+    if (event->kind == EVENT_ITEM_MOVED && event->status == STATUS_OK) {
         own_objections_overrule_moved(fleet, event->moved->item);
+        if (all->follows_state) own_objections_await_moved(fleet, event->moved->item);
+    }
     if (!all->follows_state) return;
     if (event->kind == EVENT_EXECUTED && event->height == all->height + 1) all->height++;
     if (event->kind != EVENT_BELIEF || event->change->belief->topic.bytes == 0) return;
@@ -638,7 +638,7 @@ void own_objections_work(struct fleet *fleet) {
     uint64_t now_ms = fleet_now(fleet).mono_us / 1000, submitted = 0;
     struct replica_status status;
     struct refusal refusal;
-    bool has_settled = false;
+    bool must_store = false;
     own_objections_load(fleet);
     replica_status(fleet_replica(fleet), &status);
     all->doubts_queue = status.lane_closed || (all->doubts_queue && status.waiting > 0);
@@ -654,10 +654,15 @@ void own_objections_work(struct fleet *fleet) {
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
         if (!objection->is_pending) continue;
+        if (objection->is_guess && objection_terms_fall_short(&objection->wanted, &objection->stated)) {
+            objection_terms_widen(&objection->wanted, &objection->stated);
+            own_objections_note_change(fleet, objection);
+            must_store = true;
+        }
         if (own_objection_is_stated(objection) && (is_idle || !(objection->awaits_lane || all->doubts_queue))) {
             objection->is_pending = objection->doubts_terms = false;
             own_objections_note_change(fleet, objection);
-            has_settled = true;
+            must_store = true;
         } else if (is_idle && now_ms >= objection->submit_ms && !PLANTED_BUG(OBJECTION_NOT_SUBMITTED)) {
             objection->doubts_terms = false;
             objection->submit_ms = now_ms + OBJECTIONS_RETRY_MS;
@@ -667,5 +672,5 @@ void own_objections_work(struct fleet *fleet) {
         }
     }
     if (submitted > 0) fleet->ports.submitted(fleet->ports.context, submitted);
-    if (has_settled && own_objections_store(fleet, &refusal) != STATUS_OK) node_log(LOG_ERROR, "%s", refusal.detail);
+    if (must_store && own_objections_store(fleet, &refusal) != STATUS_OK) node_log(LOG_ERROR, "%s", refusal.detail);
 }

@@ -32,7 +32,7 @@ struct own_objection {
     bool is_pending;
     bool awaits_lane;     /* an earlier word on it may still be on its way to the state */
     bool doubts_terms;    /* a report that frees less than `wanted` may be such a word */
-    bool is_guess;        /* a recovery chose `wanted`, not the owner */
+    bool is_guess;        /* a recovery chose `wanted`, so it takes in whatever else the state frees */
     uint64_t told_us;     /* the block time of `stated` */
     uint64_t earliest_us; /* a report with an earlier block time is not `wanted` */
     uint64_t submit_ms;   /* monotonic; when the member submits it itself */

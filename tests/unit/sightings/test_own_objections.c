@@ -360,20 +360,44 @@ static void an_old_queue_has_an_objection_behind_a_withdrawal_then_its_reach_is_
     expect_settled_and_end(cluster, &name, all);
 }
 
-static void a_lesser_objection_returns_behind_a_settled_one_then_that_is_made_again(void **state) {
-    (void)state;
+/* As submit_marked, from an abandoned batch. */
+static void bring_back(struct test_cluster *cluster, const struct item_subject *name,
+                       const struct report_marks *marks) {
+    const struct slice observation = slice_of_text(OBSERVATION_UNBLOCK);
+    struct item word = {.kind = ITEM_RETRACT, .retract = {.subject = *name, .observation = observation}};
+    if (marks != NULL)
+        word =
+            (struct item){.kind = ITEM_TELL, .tell = {.subject = *name, .observation = observation, .marks = *marks}};
+    const struct hashed_item moved = {.item = &word};
+    fleet_on_event(&listener, &(struct replica_event){.kind = EVENT_ITEM_MOVED, .moved = &moved});
+    submit_marked(cluster, name, marks);
+}
+
+enum sequel { NO_SEQUEL, WIDER_OBJECTION, RETURNED_WITHDRAWAL };
+
+static void expect_terms_after_a_return(enum sequel sequel) {
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
     struct test_cluster *cluster = start(&listener);
-    const struct report_marks wide = marks_for(REACH_AND_BELOW, 3600), narrow = marks_for(REACH_ITSELF, 3600);
-    const struct item returned = {
-        .kind = ITEM_TELL,
-        .tell = {.subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK), .marks = narrow}};
-    const struct hashed_item moved = {.item = &returned};
-    submit_marked(cluster, &name, &wide);
+    const struct report_marks brief = marks_for(REACH_ITSELF, 3600), wide = marks_for(REACH_AND_BELOW, 3600);
+    struct report_marks last = marks_for(REACH_ITSELF, 7200);
+    submit_marked(cluster, &name, &last);
     cluster_run(cluster, SECOND_US);
-    fleet_on_event(&listener, &(struct replica_event){.kind = EVENT_ITEM_MOVED, .moved = &moved});
-    submit_marked(cluster, &name, &narrow);
-    expect_settled_and_end(cluster, &name, wide);
+    bring_back(cluster, &name, &brief);
+    cluster_run(cluster, SECOND_US);
+    if (sequel == WIDER_OBJECTION) {
+        submit_marked(cluster, &name, &wide);
+        last.reach = REACH_AND_BELOW;
+    } else if (sequel == RETURNED_WITHDRAWAL) {
+        bring_back(cluster, &name, NULL); /* it may be an old one that was signed anew */
+    }
+    expect_settled_and_end(cluster, &name, last);
+}
+
+static void a_lesser_objection_returns_behind_a_settled_one_then_that_is_made_again(void **state) {
+    (void)state;
+    expect_terms_after_a_return(NO_SEQUEL);
+    expect_terms_after_a_return(WIDER_OBJECTION);
+    expect_terms_after_a_return(RETURNED_WITHDRAWAL);
 }
 
 static void a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there(void **state) {
