@@ -125,4 +125,4 @@ def pieces(cases: Any, cells: int, read: Callable[[int], list[float]]) -> Iterat
         piece = cases.iloc[first:end].to_numpy(float, na_value=math.nan) if is_pandas else cases[first:end]
         if is_a(piece, "numpy.ma", "MaskedArray"):
             piece = piece.astype(float).filled(math.nan)
-        yield first, end - first, sys.modules["numpy"].require(piece, float, "CAE").reshape(-1)
+        yield first, end - first, sys.modules["numpy"].require(piece, float, ["C", "A", "E"]).reshape(-1)
