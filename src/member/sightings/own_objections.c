@@ -16,6 +16,7 @@
 #include "wire/line.h"
 
 #define OBJECTIONS_FIRST_LINE "credimus-unblocks/1"
+#define OBJECTIONS_GUESS_LINE "guess"
 
 enum {
     OBJECTIONS_FILE_BYTES_MAX = (OWN_OBJECTIONS_PENDING_MAX + 1) * (TOPIC_NAME_BYTES_MAX + SUBJECT_BYTES_MAX + 64),
@@ -125,12 +126,19 @@ static bool own_objections_take_file(struct own_objections *all, struct slice re
     if (line_take(&rest, &line) != STATUS_OK || !slice_equal(line, slice_of_text(OBJECTIONS_FIRST_LINE)))
         return false;
     bool is_sound = true;
+    struct own_objection *above = NULL;
     while (line_take(&rest, &line) == STATUS_OK) {
+        if (above != NULL && slice_equal(line, slice_of_text(OBJECTIONS_GUESS_LINE))) {
+            above->is_guess = true;
+            continue;
+        }
+        above = NULL;
         struct own_objection *read = own_objection_read(line);
         is_sound &= read != NULL;
         if (read == NULL) continue;
         const struct item_subject name = own_objection_name(read);
-        *own_objections_place(all, &name) = *read;
+        above = own_objections_place(all, &name);
+        *above = *read;
         free(read);
     }
     return is_sound && rest.bytes == 0;
@@ -166,8 +174,10 @@ static enum status own_objections_store(const struct fleet *fleet, struct refusa
     enum status status = STATUS_OK;
     text_put_text(&text, OBJECTIONS_FIRST_LINE "\n");
     for (size_t i = 0; i < all->count; i++) {
-        pending += all->at[i]->is_pending;
-        if (all->at[i]->is_pending) own_objection_put(all->at[i], &text);
+        if (!all->at[i]->is_pending) continue;
+        pending++;
+        own_objection_put(all->at[i], &text);
+        if (all->at[i]->is_guess) text_put_text(&text, OBJECTIONS_GUESS_LINE "\n");
     }
     CHECK(!text.failed);
     if (pending > OWN_OBJECTIONS_PENDING_MAX) {
@@ -386,37 +396,40 @@ static void own_objections_mind_lane(struct fleet *fleet, struct replica_status 
     fleet->objections.lacks_past |= ret_status->is_asking || ret_status->lane_closed;
 }
 
-enum status own_objections_say(struct fleet *fleet, const struct item_subject *subject,
-                               const struct objection_terms *terms, struct refusal *ret_refusal) {
+/* Only the owner's own word is also submitted by somebody else. */
+enum word_origin { WORD_OF_OWNER, WORD_FOR_PARTNER, WORD_GUESSED };
+
+static enum status own_objections_want(struct fleet *fleet, const struct item_subject *subject,
+                                       const struct objection_terms *terms, enum word_origin origin,
+                                       struct refusal *ret_refusal) {
     struct replica_status replica;
     own_objections_follow(fleet);
     own_objections_mind_lane(fleet, &replica);
     struct own_objection *objection = own_objections_place(&fleet->objections, subject);
     const struct objection_terms was = objection->wanted;
-    bool was_pending = objection->is_pending;
+    bool was_pending = objection->is_pending, was_guess = objection->is_guess;
     objection->wanted = terms != NULL ? *terms : (struct objection_terms){0};
     objection->is_pending = true;
+    objection->is_guess = origin == WORD_GUESSED;
     enum status status = own_objections_store(fleet, ret_refusal);
     own_objections_note_change(fleet, objection);
     if (status != STATUS_OK) {
         objection->wanted = was;
         objection->is_pending = was_pending;
+        objection->is_guess = was_guess;
         return status;
     }
     objection->awaits_lane = was_pending;
-    objection->is_guess = false;
     bool may_be_on_its_way = was_pending && was.until_s > 0;
     own_objection_await_report(objection, may_be_on_its_way ? objection->earliest_us : fleet_now(fleet).wall_us);
-    objection->submit_ms = fleet_now(fleet).mono_us / 1000 + OBJECTIONS_GRACE_MS;
+    objection->submit_ms =
+        fleet_now(fleet).mono_us / 1000 + (origin == WORD_OF_OWNER ? OBJECTIONS_GRACE_MS : OBJECTIONS_PARTNER_MS);
     return STATUS_OK;
 }
 
-static enum status own_objections_say_soon(struct fleet *fleet, const struct item_subject *subject,
-                                           const struct objection_terms *terms, struct refusal *ret_refusal) {
-    TRY(own_objections_say(fleet, subject, terms, ret_refusal));
-    own_objections_place(&fleet->objections, subject)->submit_ms =
-        fleet_now(fleet).mono_us / 1000 + OBJECTIONS_PARTNER_MS;
-    return STATUS_OK;
+enum status own_objections_say(struct fleet *fleet, const struct item_subject *subject,
+                               const struct objection_terms *terms, struct refusal *ret_refusal) {
+    return own_objections_want(fleet, subject, terms, WORD_OF_OWNER, ret_refusal);
 }
 
 enum status own_objections_say_partner(struct fleet *fleet, const struct item_subject *wide,
@@ -425,12 +438,12 @@ enum status own_objections_say_partner(struct fleet *fleet, const struct item_su
     const struct own_objections *all = own_objections_all(fleet);
     const struct own_objection *network = own_objections_find(all, wide);
     if (terms != NULL && !slice_equal(wide->text, subject_text(asked)))
-        return own_objections_say_soon(fleet, &(struct item_subject){wide->topic, subject_text(asked)}, terms,
-                                       ret_refusal);
+        return own_objections_want(fleet, &(struct item_subject){wide->topic, subject_text(asked)}, terms,
+                                   WORD_FOR_PARTNER, ret_refusal);
     for (size_t i = 0; terms == NULL && i < all->count; i++) {
         const struct item_subject name = own_objection_name(all->at[i]);
         if (own_objections_are_paired(all->at[i], network))
-            TRY(own_objections_say_soon(fleet, &name, NULL, ret_refusal));
+            TRY(own_objections_want(fleet, &name, NULL, WORD_FOR_PARTNER, ret_refusal));
     }
     return STATUS_OK;
 }
@@ -529,9 +542,7 @@ static void own_objections_overrule(struct fleet *fleet, const struct item *word
         objection_terms_widen(&last, &back);
     else if (!reverses)
         return;
-    if (own_objections_say_soon(fleet, name, &last, &refusal) == STATUS_OK)
-        own_objections_place(&fleet->objections, name)->is_guess = true;
-    else
+    if (own_objections_want(fleet, name, &last, WORD_GUESSED, &refusal) != STATUS_OK)
         node_log(LOG_ERROR, "%s", refusal.detail);
 }
 

@@ -138,12 +138,24 @@ static const struct own_objection *find(struct fleet *fleet, const struct item_s
     return found;
 }
 
+static void restart(struct fleet *fleet) {
+    own_objections_free(&fleet->objections);
+    fleet->objections = (struct own_objections){0};
+}
+
+static void remove_home(const char *directory) {
+    char path[256];
+    (void)snprintf(path, sizeof path, "%s/" OWN_OBJECTIONS_FILE, directory);
+    assert_int_equal(unlink(path), 0);
+    assert_int_equal(rmdir(directory), 0);
+}
+
 enum accident { SAME_SECOND, STILL_PENDING, CLOCK_BEHIND, CLOCK_SET_BACK, RESTART };
 
 static void expect_a_repeat_to_wait_for_its_own_report(enum accident accident) {
     static struct fleet fleet;
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
-    char directory[] = "/tmp/credimus-objections-XXXXXX", path[sizeof directory + sizeof OWN_OBJECTIONS_FILE];
+    char directory[] = "/tmp/credimus-objections-XXXXXX";
     struct test_cluster *cluster = start(&fleet);
     fleet.directory = mkdtemp(directory);
     assert_non_null(fleet.directory);
@@ -159,19 +171,14 @@ static void expect_a_repeat_to_wait_for_its_own_report(enum accident accident) {
     if (accident == CLOCK_SET_BACK) cluster->nodes[0].clock_us = INT64_C(600) * SECOND_US;
     (void)object(&fleet, &name);
     cluster->nodes[0].clock_us = 0;
-    if (accident == RESTART) {
-        own_objections_free(&fleet.objections);
-        fleet.objections = (struct own_objections){0};
-    }
+    if (accident == RESTART) restart(&fleet);
     work(cluster, &fleet, 1, SECOND_US);
     assert_true(find(&fleet, &name)->is_pending);
     work(cluster, &fleet, 15, SECOND_US);
     assert_false(find(&fleet, &name)->is_pending);
     assert_true(find(&fleet, &name)->stated.since_s > first_s);
 
-    (void)snprintf(path, sizeof path, "%s/" OWN_OBJECTIONS_FILE, directory);
-    assert_int_equal(unlink(path), 0);
-    assert_int_equal(rmdir(directory), 0);
+    remove_home(directory);
     own_objections_free(&fleet.objections);
     cluster_free(cluster);
 }
@@ -205,8 +212,7 @@ static void it_is_repeated_with_a_lost_ledger_and_a_slow_clock_then_it_waits_for
 
     cluster_crash(cluster, 0);
     cluster_forget(cluster, 0);
-    own_objections_free(&fleet.objections);
-    fleet.objections = (struct own_objections){0};
+    restart(&fleet);
     cluster->nodes[0].clock_us = INT64_C(-4) * SECOND_US;
     cluster_start(cluster, 0, MEMORY_LOST);
     (void)object(&fleet, &name);
@@ -400,6 +406,35 @@ static void a_lesser_objection_returns_behind_a_settled_one_then_that_is_made_ag
     expect_terms_after_a_return(RETURNED_WITHDRAWAL);
 }
 
+static void expect_terms_after_a_guess_and_a_restart(bool owner_speaks) {
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    char directory[] = "/tmp/credimus-objections-XXXXXX";
+    struct test_cluster *cluster = start(&listener);
+    listener.directory = mkdtemp(directory);
+    assert_non_null(listener.directory);
+    const struct report_marks stated = marks_for(REACH_ITSELF, 7200), brief = marks_for(REACH_ITSELF, 600),
+                              wide = marks_for(REACH_AND_BELOW, 600);
+    struct report_marks last = marks_for(REACH_AND_BELOW, 7200);
+    submit_marked(cluster, &name, &stated);
+    cluster_run(cluster, SECOND_US);
+    bring_back(cluster, &name, &brief);
+    cluster_run(cluster, SECOND_US);
+    submit_marked(cluster, &name, &wide);
+    if (owner_speaks) {
+        last = marks_for(REACH_ITSELF, 3600);
+        (void)object(&listener, &name);
+    }
+    restart(&listener);
+    expect_settled_and_end(cluster, &name, last);
+    remove_home(directory);
+}
+
+static void a_wider_objection_is_queued_at_a_restart_then_only_the_owner_narrows_it(void **state) {
+    (void)state;
+    expect_terms_after_a_guess_and_a_restart(false);
+    expect_terms_after_a_guess_and_a_restart(true);
+}
+
 static void a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there(void **state) {
     (void)state;
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
@@ -472,6 +507,7 @@ int main(void) {
         cmocka_unit_test(an_old_queue_has_a_lesser_objection_then_the_last_one_keeps_its_reach_and_end),
         cmocka_unit_test(an_old_queue_has_an_objection_behind_a_withdrawal_then_its_reach_is_kept),
         cmocka_unit_test(a_lesser_objection_returns_behind_a_settled_one_then_that_is_made_again),
+        cmocka_unit_test(a_wider_objection_is_queued_at_a_restart_then_only_the_owner_narrows_it),
         cmocka_unit_test(a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there),
         cmocka_unit_test(a_briefer_report_follows_a_restart_then_it_counts_only_if_it_is_new),
         cmocka_unit_test(an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised),
