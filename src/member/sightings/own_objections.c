@@ -274,7 +274,12 @@ static void own_objections_follow(struct fleet *fleet) {
     }
 }
 
-/* Ends come by the member's clock, since a halted group ends nothing. */
+static bool objection_terms_have_ended(const struct objection_terms *terms, uint64_t now_s) {
+    return terms->until_s > 0 && terms->until_s <= now_s;
+}
+
+/* Ends come by the member's clock, since a halted group ends nothing. A pending word then becomes a withdrawal, but
+ * a guess gives way to the state, which may get a longer objection. */
 static void own_objections_sweep(struct fleet *fleet) {
     struct own_objections *all = &fleet->objections;
     uint64_t now_s = fleet_now(fleet).wall_us / 1000000, soonest_s = UINT64_MAX;
@@ -282,8 +287,12 @@ static void own_objections_sweep(struct fleet *fleet) {
     if (now_s < all->soonest_s) return;
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
+        if (objection->is_pending && objection->is_guess && objection_terms_have_ended(&objection->wanted, now_s)) {
+            objection->is_pending = objection->doubts_terms = false;
+            own_objections_note_change(fleet, objection);
+        }
         struct objection_terms *terms = objection->is_pending ? &objection->wanted : &objection->stated;
-        if (terms->until_s > 0 && terms->until_s <= now_s) {
+        if (objection_terms_have_ended(terms, now_s)) {
             *terms = (struct objection_terms){0};
             own_objections_note_change(fleet, objection);
         }

@@ -435,6 +435,22 @@ static void a_wider_objection_is_queued_at_a_restart_then_only_the_owner_narrows
     expect_terms_after_a_guess_and_a_restart(true);
 }
 
+static void a_guess_ends_before_a_longer_objection_is_seen_then_that_is_not_withdrawn(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks stated = marks_for(REACH_ITSELF, 20), brief = marks_for(REACH_ITSELF, 10),
+                              last = marks_for(REACH_ITSELF, 7200);
+    submit_marked(cluster, &name, &stated);
+    cluster_run(cluster, SECOND_US);
+    bring_back(cluster, &name, &brief);
+    cluster_run(cluster, SECOND_US);
+    assert_true(find(&listener, &name)->is_guess);
+    submit_marked(cluster, &name, &last);
+    cluster_run(cluster, UINT64_C(30) * SECOND_US);
+    expect_settled_and_end(cluster, &name, last);
+}
+
 static void a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there(void **state) {
     (void)state;
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
@@ -508,6 +524,7 @@ int main(void) {
         cmocka_unit_test(an_old_queue_has_an_objection_behind_a_withdrawal_then_its_reach_is_kept),
         cmocka_unit_test(a_lesser_objection_returns_behind_a_settled_one_then_that_is_made_again),
         cmocka_unit_test(a_wider_objection_is_queued_at_a_restart_then_only_the_owner_narrows_it),
+        cmocka_unit_test(a_guess_ends_before_a_longer_objection_is_seen_then_that_is_not_withdrawn),
         cmocka_unit_test(a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there),
         cmocka_unit_test(a_briefer_report_follows_a_restart_then_it_counts_only_if_it_is_new),
         cmocka_unit_test(an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised),
