@@ -90,8 +90,9 @@ static uint32_t lineup_odds_by_class(const struct conformal_calibration *calibra
     uint32_t least = UINT32_MAX;
     for (int32_t other = 0; other < (int32_t)calibration->classes; other++) {
         if (other == answer) continue;
-        const uint32_t odds =
-            (calibration->known_of[other] + (other != truth)) / (surer_of[other] + (other != truth));
+        const uint32_t with_itself = surer_of[other] + (other != truth);
+        CHECK(with_itself > 0);
+        const uint32_t odds = (calibration->known_of[other] + (other != truth)) / with_itself;
         if (odds < least) least = odds;
     }
     return least;
