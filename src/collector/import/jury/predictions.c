@@ -147,7 +147,7 @@ static enum status predictions_take(void *context, const struct prediction *row,
     size_t at = 0;
     (void)upload;
     *(row->is_numbered ? &work->numbered : &work->named) = work->input->name;
-    if (work->numbered != NULL && work->named != NULL)
+    if ((row->is_numbered ? work->named : work->numbered) != NULL)
         return blame_line(
             ret_blame, row->line, STATUS_MISSING,
             "%.200s has no subjects to match with those of %.200s; name the column with --column subject=NAME",
