@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import skips
-from cluster import Cluster
+from cluster import SANITIZED, Cluster
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "oracle"))
 from calibrated import Ballot, calibrate, decide
@@ -286,11 +286,12 @@ def cores_and_memory_change_no_verdict() -> None:
         return done.returncode == 0
 
     assert succeeds() and succeeds("taskset", "-c", str(min(os.sched_getaffinity(0))))
+    if SANITIZED:  # it starts under no limit, and reports each try
+        return
     limits = [["prlimit", f"--data={megabytes << 20}"] for megabytes in range(4, 100, 2)]
-    while limits and subprocess.run([*limits[0], PROGRAM, "--version"], capture_output=True, check=False).returncode:
+    while subprocess.run([*limits[0], PROGRAM, "--version"], capture_output=True, check=False).returncode:
         del limits[0]
-    if limits:  # A sanitizer's program starts under none.
-        assert not succeeds(*limits[1]) and any(succeeds(*limit) for limit in limits[2:])
+    assert not succeeds(*limits[1]) and any(succeeds(*limit) for limit in limits[2:])
 
 
 def exported_ballots_are_checked() -> None:
