@@ -286,7 +286,7 @@ def cores_and_memory_change_no_verdict() -> None:
         return done.returncode == 0
 
     assert succeeds() and succeeds("taskset", "-c", str(min(os.sched_getaffinity(0))))
-    if SANITIZED:  # it starts under no limit, and reports each try
+    if SANITIZED:  # it can't start under any limit, and reports each try
         return
     limits = [["prlimit", f"--data={megabytes << 20}"] for megabytes in range(4, 100, 2)]
     while subprocess.run([*limits[0], PROGRAM, "--version"], capture_output=True, check=False).returncode:
