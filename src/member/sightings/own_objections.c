@@ -284,12 +284,15 @@ static void own_objections_sweep(struct fleet *fleet) {
     struct own_objections *all = &fleet->objections;
     uint64_t now_s = fleet_now(fleet).wall_us / 1000000, soonest_s = UINT64_MAX;
     size_t kept = 0;
+    struct refusal refusal;
+    bool must_store = false;
     if (now_s < all->soonest_s) return;
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
         if (objection->is_pending && objection->is_guess && objection_terms_have_ended(&objection->wanted, now_s)) {
             objection->is_pending = objection->doubts_terms = false;
             own_objections_note_change(fleet, objection);
+            must_store = true;
         }
         struct objection_terms *terms = objection->is_pending ? &objection->wanted : &objection->stated;
         if (objection_terms_have_ended(terms, now_s)) {
@@ -304,6 +307,7 @@ static void own_objections_sweep(struct fleet *fleet) {
     }
     all->count = kept;
     all->soonest_s = soonest_s;
+    if (must_store && own_objections_store(fleet, &refusal) != STATUS_OK) node_log(LOG_ERROR, "%s", refusal.detail);
 }
 
 /* Questions. */
@@ -482,15 +486,19 @@ static struct objection_terms own_objections_terms_of(struct fleet *fleet, const
     return (struct objection_terms){now_us / 1000000, end_us / 1000000, tell->marks.reach};
 }
 
-static bool own_objections_would_doubt(struct fleet *fleet, const struct item_subject *name) {
+static bool own_objections_would_doubt(struct fleet *fleet, const struct item_subject *name, uint64_t until_s) {
     if (!own_objections_stands(fleet, name)) return own_objections_was_undone(fleet, name);
-    return own_objections_is_recovering(fleet) || own_objections_find(&fleet->objections, name)->doubts_terms;
+    const struct own_objection *known = own_objections_find(&fleet->objections, name);
+    /* A pending word's end would overrule it. That word's own report comes within the grace. */
+    const uint64_t end_s = known->wanted.until_s, grace_s = OBJECTIONS_GRACE_MS / 1000;
+    if (known->is_pending && (end_s + grace_s < until_s || until_s + grace_s < end_s)) return true;
+    return own_objections_is_recovering(fleet) || known->doubts_terms;
 }
 
 void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell) {
     struct refusal refusal;
     const struct objection_terms terms = own_objections_terms_of(fleet, tell);
-    if (terms.until_s == 0 || !own_objections_would_doubt(fleet, &tell->subject)) return;
+    if (terms.until_s == 0 || !own_objections_would_doubt(fleet, &tell->subject, terms.until_s)) return;
     if (own_objections_say(fleet, &tell->subject, &terms, &refusal) != STATUS_OK)
         node_log(LOG_ERROR, "%s", refusal.detail);
 }
@@ -537,19 +545,21 @@ static bool own_objections_is_word(const struct item *item) {
 }
 
 /* A recovery brings back a word that may be old. If none is pending, the last known one is said again behind it. Of two
- * objections either may be the newer, so all that they free is kept. One is withdrawn only if the member remembers an undo. */
+ * objections either may be the newer, so all that they free is kept, also by a pending guess.
+ * One is withdrawn only if the member remembers an undo. */
 static void own_objections_overrule(struct fleet *fleet, const struct item *word) {
     const struct item_subject *name = item_subject_of(word);
     const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
     const bool objects = word->kind == ITEM_TELL;
     struct refusal refusal;
-    if (known != NULL && known->is_pending) return;
-    struct objection_terms last = known != NULL ? known->stated : (struct objection_terms){0};
+    const bool is_pending = known != NULL && known->is_pending;
+    if (is_pending && !known->is_guess) return;
+    struct objection_terms last = known != NULL ? *own_objection_terms(known) : (struct objection_terms){0};
     const struct objection_terms back = objects ? own_objections_terms_of(fleet, &word->tell) : last;
     const bool reverses = objects != (last.until_s > 0) && (!objects || own_objections_was_undone(fleet, name));
-    if (objection_terms_fall_short(&back, &last))
+    if (is_pending ? objection_terms_fall_short(&last, &back) : objection_terms_fall_short(&back, &last))
         objection_terms_widen(&last, &back);
-    else if (!reverses)
+    else if (is_pending || !reverses)
         return;
     if (own_objections_want(fleet, name, &last, WORD_GUESSED, &refusal) != STATUS_OK)
         node_log(LOG_ERROR, "%s", refusal.detail);

@@ -88,7 +88,7 @@ enum status own_objections_say(struct fleet *fleet, const struct item_subject *s
                                const struct objection_terms *terms, struct refusal *ret_refusal) MUST_USE;
 
 /* A report against a list's subject has entered the queue. An objection becomes pending if a recovery could take it for an old
- * one, which was undone or replaced. */
+ * one, which was undone or replaced, or if a pending word has another end. */
 void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell);
 /* A retraction is about to enter the lane. It also withdraws an objection that is pending, or that would be submitted again. Fails as
  * own_objections_say does. */

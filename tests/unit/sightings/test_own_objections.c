@@ -435,20 +435,87 @@ static void a_wider_objection_is_queued_at_a_restart_then_only_the_owner_narrows
     expect_terms_after_a_guess_and_a_restart(true);
 }
 
+static void a_longer_report_follows_a_brief_pending_word_then_it_is_not_withdrawn(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const uint64_t now_s = fleet_now(&listener).wall_us / SECOND_US;
+    const struct objection_terms brief = {now_s, now_s + 10, REACH_ITSELF};
+    const struct item_tell last = {
+        .subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK), .marks = marks_for(REACH_ITSELF, 7200)};
+    struct refusal refusal;
+    assert_int_equal(own_objections_say(&listener, &name, &brief, &refusal), STATUS_OK);
+    submit_marked(cluster, &name, &last.marks);
+    own_objections_hear_tell(&listener, &last);
+    cluster_run(cluster, UINT64_C(30) * SECOND_US);
+    expect_settled_and_end(cluster, &name, last.marks);
+}
+
+static void a_brief_report_corrects_a_pending_word_then_that_is_not_made_again(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct item_tell last = {
+        .subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK), .marks = marks_for(REACH_ITSELF, 10)};
+    (void)object(&listener, &name);
+    submit_marked(cluster, &name, &last.marks);
+    own_objections_hear_tell(&listener, &last);
+    work(cluster, &listener, 3, UINT64_C(30) * SECOND_US);
+    assert_null(own_objections_find(own_objections_all(&listener), &name));
+    own_objections_free(&listener.objections);
+    cluster_free(cluster);
+}
+
+static void guess_for_20_seconds(struct test_cluster *cluster, const struct item_subject *name) {
+    const struct report_marks stated = marks_for(REACH_ITSELF, 20), brief = marks_for(REACH_ITSELF, 10);
+    submit_marked(cluster, name, &stated);
+    cluster_run(cluster, SECOND_US);
+    bring_back(cluster, name, &brief);
+    cluster_run(cluster, SECOND_US);
+    assert_true(find(&listener, name)->is_guess);
+}
+
 static void a_guess_ends_before_a_longer_objection_is_seen_then_that_is_not_withdrawn(void **state) {
     (void)state;
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
     struct test_cluster *cluster = start(&listener);
-    const struct report_marks stated = marks_for(REACH_ITSELF, 20), brief = marks_for(REACH_ITSELF, 10),
-                              last = marks_for(REACH_ITSELF, 7200);
-    submit_marked(cluster, &name, &stated);
-    cluster_run(cluster, SECOND_US);
-    bring_back(cluster, &name, &brief);
-    cluster_run(cluster, SECOND_US);
-    assert_true(find(&listener, &name)->is_guess);
+    const struct report_marks last = marks_for(REACH_ITSELF, 7200);
+    guess_for_20_seconds(cluster, &name);
     submit_marked(cluster, &name, &last);
     cluster_run(cluster, UINT64_C(30) * SECOND_US);
     expect_settled_and_end(cluster, &name, last);
+}
+
+static void two_objections_return_behind_a_guess_then_the_longer_one_stands(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks longer = marks_for(REACH_ITSELF, 7200), briefer = marks_for(REACH_ITSELF, 600);
+    guess_for_20_seconds(cluster, &name);
+    bring_back(cluster, &name, &longer);
+    cluster_run(cluster, SECOND_US);
+    bring_back(cluster, &name, &briefer);
+    cluster_run(cluster, UINT64_C(30) * SECOND_US);
+    expect_settled_and_end(cluster, &name, longer);
+}
+
+static void a_guess_has_ended_then_a_restart_with_an_earlier_clock_does_not_revive_it(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    char directory[] = "/tmp/credimus-objections-XXXXXX";
+    struct test_cluster *cluster = start(&listener);
+    listener.directory = mkdtemp(directory);
+    assert_non_null(listener.directory);
+    const struct report_marks last = marks_for(REACH_ONLY_BELOW, 7200);
+    guess_for_20_seconds(cluster, &name);
+    work(cluster, &listener, 1, UINT64_C(30) * SECOND_US);
+    submit_marked(cluster, &name, &last);
+    cluster_run(cluster, SECOND_US);
+    cluster->nodes[0].clock_us = INT64_C(-20) * SECOND_US;
+    restart(&listener);
+    assert_false(find(&listener, &name)->is_pending);
+    expect_settled_and_end(cluster, &name, last);
+    remove_home(directory);
 }
 
 static void a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there(void **state) {
@@ -524,7 +591,11 @@ int main(void) {
         cmocka_unit_test(an_old_queue_has_an_objection_behind_a_withdrawal_then_its_reach_is_kept),
         cmocka_unit_test(a_lesser_objection_returns_behind_a_settled_one_then_that_is_made_again),
         cmocka_unit_test(a_wider_objection_is_queued_at_a_restart_then_only_the_owner_narrows_it),
+        cmocka_unit_test(a_longer_report_follows_a_brief_pending_word_then_it_is_not_withdrawn),
+        cmocka_unit_test(a_brief_report_corrects_a_pending_word_then_that_is_not_made_again),
         cmocka_unit_test(a_guess_ends_before_a_longer_objection_is_seen_then_that_is_not_withdrawn),
+        cmocka_unit_test(two_objections_return_behind_a_guess_then_the_longer_one_stands),
+        cmocka_unit_test(a_guess_has_ended_then_a_restart_with_an_earlier_clock_does_not_revive_it),
         cmocka_unit_test(a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there),
         cmocka_unit_test(a_briefer_report_follows_a_restart_then_it_counts_only_if_it_is_new),
         cmocka_unit_test(an_unseen_report_settles_it_by_a_slow_clock_then_it_lasts_as_long_as_promised),
