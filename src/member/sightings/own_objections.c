@@ -194,6 +194,11 @@ static enum status own_objections_store(const struct fleet *fleet, struct refusa
     return status;
 }
 
+static void own_objections_store_or_log(const struct fleet *fleet) {
+    struct refusal refusal;
+    if (own_objections_store(fleet, &refusal) != STATUS_OK) node_log(LOG_ERROR, "%s", refusal.detail);
+}
+
 /* The state. */
 
 /* All zeros: the state has none. */
@@ -227,12 +232,21 @@ uint64_t own_objections_lifetime_us(const struct record_topic *topic) {
     return topic->terms.lifetime_us > 0 ? topic->terms.lifetime_us : QUESTION_DURATION_MAX_US;
 }
 
+static void objection_terms_widen(struct objection_terms *terms, const struct objection_terms *other) {
+    if (terms->reach != other->reach) terms->reach = REACH_AND_BELOW;
+    if (other->until_s > terms->until_s)
+        *terms = (struct objection_terms){other->since_s, other->until_s, terms->reach};
+}
+
 static void own_objections_hear(struct fleet *fleet, const struct item_subject *name, struct stated_objection heard) {
     const struct objection_terms stated = heard.terms;
     size_t at;
     if (stated.until_s == 0 && !own_objections_seek(&fleet->objections, name, &at)) return;
     struct own_objection *objection = own_objections_place(&fleet->objections, name);
     const struct objection_terms was = objection->stated;
+    /* A new report in the state may be newer than the one that was sent. */
+    if (heard.told_us > objection->told_us && objection->sent.until_s > 0)
+        objection_terms_widen(&objection->sent, &stated);
     objection->stated = stated;
     objection->told_us = heard.told_us;
     if (was.until_s != stated.until_s || was.reach != stated.reach) own_objections_note_change(fleet, objection);
@@ -284,7 +298,6 @@ static void own_objections_sweep(struct fleet *fleet) {
     struct own_objections *all = &fleet->objections;
     uint64_t now_s = fleet_now(fleet).wall_us / 1000000, soonest_s = UINT64_MAX;
     size_t kept = 0;
-    struct refusal refusal;
     bool must_store = false;
     if (now_s < all->soonest_s) return;
     for (size_t i = 0; i < all->count; i++) {
@@ -300,14 +313,14 @@ static void own_objections_sweep(struct fleet *fleet) {
             own_objections_note_change(fleet, objection);
         }
         if (terms->until_s > 0) soonest_s = num_min_u64(soonest_s, terms->until_s);
-        if (objection->is_pending || terms->until_s > 0)
+        if (objection->is_pending || terms->until_s > 0 || objection->sent.until_s > now_s)
             all->at[kept++] = objection;
         else
             free(objection);
     }
     all->count = kept;
     all->soonest_s = soonest_s;
-    if (must_store && own_objections_store(fleet, &refusal) != STATUS_OK) node_log(LOG_ERROR, "%s", refusal.detail);
+    if (must_store) own_objections_store_or_log(fleet);
 }
 
 /* Questions. */
@@ -432,6 +445,7 @@ static enum status own_objections_want(struct fleet *fleet, const struct item_su
         objection->is_guess = was_guess;
         return status;
     }
+    objection->sent = (struct objection_terms){0};
     objection->awaits_lane = was_pending;
     bool may_be_on_its_way = was_pending && was.until_s > 0;
     own_objection_await_report(objection, may_be_on_its_way ? objection->earliest_us : fleet_now(fleet).wall_us);
@@ -495,10 +509,27 @@ static bool own_objections_would_doubt(struct fleet *fleet, const struct item_su
     return own_objections_is_recovering(fleet) || known->doubts_terms;
 }
 
+/* The last known word: the one that counts now, or with `minds_sent` an objection that is on its way. */
+static struct objection_terms own_objections_last(struct fleet *fleet, const struct item_subject *name,
+                                                  bool minds_sent) {
+    const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
+    if (known == NULL) return (struct objection_terms){0};
+    return minds_sent && known->sent.until_s > 0 ? known->sent : *own_objection_terms(known);
+}
+
+static void own_objections_note_sent(struct fleet *fleet, const struct item_subject *name,
+                                     struct objection_terms terms) {
+    (void)own_objections_all(fleet);
+    struct own_objection *objection = own_objections_place(&fleet->objections, name);
+    if (!objection->is_pending) objection->sent = terms;
+}
+
 void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell) {
     struct refusal refusal;
     const struct objection_terms terms = own_objections_terms_of(fleet, tell);
-    if (terms.until_s == 0 || !own_objections_would_doubt(fleet, &tell->subject, terms.until_s)) return;
+    if (terms.until_s == 0) return;
+    own_objections_note_sent(fleet, &tell->subject, terms);
+    if (!own_objections_would_doubt(fleet, &tell->subject, terms.until_s)) return;
     if (own_objections_say(fleet, &tell->subject, &terms, &refusal) != STATUS_OK)
         node_log(LOG_ERROR, "%s", refusal.detail);
 }
@@ -521,12 +552,6 @@ static bool objection_terms_fall_short(const struct objection_terms *these, cons
     return (these->reach != those->reach && these->reach != REACH_AND_BELOW) || these->until_s < those->until_s;
 }
 
-static void objection_terms_widen(struct objection_terms *terms, const struct objection_terms *other) {
-    if (terms->reach != other->reach) terms->reach = REACH_AND_BELOW;
-    if (other->until_s > terms->until_s)
-        *terms = (struct objection_terms){other->since_s, other->until_s, terms->reach};
-}
-
 /* An old word that a peer has returned is executed after the owner's last one, which then has to be said again. */
 static void own_objections_await_moved(struct fleet *fleet, const struct item *item) {
     const struct item_subject *name = item_subject_of(item);
@@ -544,17 +569,16 @@ static bool own_objections_is_word(const struct item *item) {
                        slice_of_text(OBSERVATION_UNBLOCK));
 }
 
-/* A recovery brings back a word that may be old. If none is pending, the last known one is said again behind it. Of two
+/* A recovery brings back a word that may be old. If none is pending, the `last` known one is said again behind it. Of two
  * objections either may be the newer, so all that they free is kept, also by a pending guess.
  * One is withdrawn only if the member remembers an undo. */
-static void own_objections_overrule(struct fleet *fleet, const struct item *word) {
+static void own_objections_overrule(struct fleet *fleet, const struct item *word, struct objection_terms last) {
     const struct item_subject *name = item_subject_of(word);
     const struct own_objection *known = own_objections_find(own_objections_all(fleet), name);
     const bool objects = word->kind == ITEM_TELL;
     struct refusal refusal;
     const bool is_pending = known != NULL && known->is_pending;
     if (is_pending && !known->is_guess) return;
-    struct objection_terms last = known != NULL ? *own_objection_terms(known) : (struct objection_terms){0};
     const struct objection_terms back = objects ? own_objections_terms_of(fleet, &word->tell) : last;
     const bool reverses = objects != (last.until_s > 0) && (!objects || own_objections_was_undone(fleet, name));
     if (is_pending ? objection_terms_fall_short(&last, &back) : objection_terms_fall_short(&back, &last))
@@ -571,7 +595,9 @@ static void own_objections_overrule_queued(void *context, struct replica_place p
     struct item item;
     (void)place;
     if (item_take(&reader, &item, NULL) != STATUS_OK || !own_objections_is_word(&item)) return;
-    own_objections_overrule(context, &item);
+    const struct item_subject *name = item_subject_of(&item);
+    const bool minds_sent = item.kind == ITEM_TELL && !own_objections_was_undone(context, name);
+    own_objections_overrule(context, &item, own_objections_last(context, name, minds_sent));
     own_objections_await_moved(context, &item);
 }
 
@@ -581,8 +607,10 @@ static void own_objections_overrule_moved(struct fleet *fleet, const struct item
     struct replica_status replica;
     if (item->kind != ITEM_TELL || !own_objections_is_word(item)) return;
     replica_status(fleet_replica(fleet), &replica);
-    if (!replica.lane_closed && own_objections_stands(fleet, &item->tell.subject))
-        own_objections_overrule(fleet, item);
+    if (replica.lane_closed) return;
+    const struct objection_terms last = own_objections_last(fleet, &item->tell.subject, true);
+    own_objections_note_sent(fleet, &item->tell.subject, own_objections_terms_of(fleet, &item->tell));
+    if (last.until_s > 0) own_objections_overrule(fleet, item, last);
 }
 
 void own_objections_on_event(struct fleet *fleet, const struct replica_event *event) {
@@ -667,7 +695,6 @@ void own_objections_work(struct fleet *fleet) {
     struct own_objections *all = &fleet->objections;
     uint64_t now_ms = fleet_now(fleet).mono_us / 1000, submitted = 0;
     struct replica_status status;
-    struct refusal refusal;
     bool must_store = false;
     own_objections_load(fleet);
     replica_status(fleet_replica(fleet), &status);
@@ -683,6 +710,10 @@ void own_objections_work(struct fleet *fleet) {
     bool is_idle = status.outstanding + status.waiting + status.abandoned == 0;
     for (size_t i = 0; i < all->count; i++) {
         struct own_objection *objection = all->at[i];
+        if (is_idle && objection->sent.until_s > 0) {
+            objection->sent = (struct objection_terms){0};
+            all->soonest_s = 0; /* the sweep may now drop it */
+        }
         if (!objection->is_pending) continue;
         if (objection->is_guess && objection_terms_fall_short(&objection->wanted, &objection->stated)) {
             objection_terms_widen(&objection->wanted, &objection->stated);
@@ -702,5 +733,5 @@ void own_objections_work(struct fleet *fleet) {
         }
     }
     if (submitted > 0) fleet->ports.submitted(fleet->ports.context, submitted);
-    if (must_store && own_objections_store(fleet, &refusal) != STATUS_OK) node_log(LOG_ERROR, "%s", refusal.detail);
+    if (must_store) own_objections_store_or_log(fleet);
 }

@@ -29,6 +29,7 @@ struct objection_terms {
 struct own_objection {
     struct objection_terms stated; /* in the group's state */
     struct objection_terms wanted; /* while it is pending */
+    struct objection_terms sent;   /* the last report that is not pending, while it may be on its way to the state */
     bool is_pending;
     bool awaits_lane;     /* an earlier word on it may still be on its way to the state */
     bool doubts_terms;    /* a report that frees less than `wanted` may be such a word */
@@ -59,8 +60,8 @@ static inline const struct objection_terms *own_objection_terms(const struct own
     return objection->is_pending ? &objection->wanted : &objection->stated;
 }
 
-/* Those of all topics, among them withdrawn ones that are still pending. The first call goes through the whole state. All that these
- * two return is valid until the next call into the fleet. */
+/* Those of all topics, among them some that don't stand but are pending or on their way. The first call goes through the whole state.
+ * All that these two return is valid until the next call into the fleet. */
 const struct own_objections *own_objections_all(struct fleet *fleet);
 /* On that very subject, standing or not. NULL: there is none. */
 const struct own_objection *own_objections_find(const struct own_objections *all, const struct item_subject *subject);
@@ -90,7 +91,7 @@ enum status own_objections_say(struct fleet *fleet, const struct item_subject *s
 /* A report against a list's subject has entered the queue. An objection becomes pending if a recovery could take it for an old
  * one, which was undone or replaced, or if a pending word has another end. */
 void own_objections_hear_tell(struct fleet *fleet, const struct item_tell *tell);
-/* A retraction is about to enter the lane. It also withdraws an objection that is pending, or that would be submitted again. Fails as
+/* A retraction goes to the lane. It also withdraws an objection that is pending, or that would be submitted again. Fails as
  * own_objections_say does. */
 enum status own_objections_retract(struct fleet *fleet, const struct item_subject *subject,
                                    struct refusal *ret_refusal) MUST_USE;

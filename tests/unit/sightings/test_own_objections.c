@@ -366,9 +366,7 @@ static void an_old_queue_has_an_objection_behind_a_withdrawal_then_its_reach_is_
     expect_settled_and_end(cluster, &name, all);
 }
 
-/* As submit_marked, from an abandoned batch. */
-static void bring_back(struct test_cluster *cluster, const struct item_subject *name,
-                       const struct report_marks *marks) {
+static void announce_return(const struct item_subject *name, const struct report_marks *marks) {
     const struct slice observation = slice_of_text(OBSERVATION_UNBLOCK);
     struct item word = {.kind = ITEM_RETRACT, .retract = {.subject = *name, .observation = observation}};
     if (marks != NULL)
@@ -376,6 +374,12 @@ static void bring_back(struct test_cluster *cluster, const struct item_subject *
             (struct item){.kind = ITEM_TELL, .tell = {.subject = *name, .observation = observation, .marks = *marks}};
     const struct hashed_item moved = {.item = &word};
     fleet_on_event(&listener, &(struct replica_event){.kind = EVENT_ITEM_MOVED, .moved = &moved});
+}
+
+/* As submit_marked, from an abandoned batch. */
+static void bring_back(struct test_cluster *cluster, const struct item_subject *name,
+                       const struct report_marks *marks) {
+    announce_return(name, marks);
     submit_marked(cluster, name, marks);
 }
 
@@ -499,6 +503,101 @@ static void two_objections_return_behind_a_guess_then_the_longer_one_stands(void
     expect_settled_and_end(cluster, &name, longer);
 }
 
+/* As submit_marked, by a plain `tell`, which makes nothing pending. */
+static void tell_marked(struct test_cluster *cluster, const struct item_subject *name,
+                        const struct report_marks *marks) {
+    const struct item_tell tell = {
+        .subject = *name, .observation = slice_of_text(OBSERVATION_UNBLOCK), .marks = *marks};
+    submit_marked(cluster, name, marks);
+    own_objections_hear_tell(&listener, &tell);
+}
+
+static void expect_the_longer_one_under_way_to_stand(bool one_is_stated, bool has_returned) {
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks stated = marks_for(REACH_ITSELF, 1200), longer = marks_for(REACH_ITSELF, 7200),
+                              briefer = marks_for(REACH_ITSELF, 600);
+    if (one_is_stated) submit_marked(cluster, &name, &stated);
+    cluster_run(cluster, SECOND_US);
+    (has_returned ? bring_back : tell_marked)(cluster, &name, &longer);
+    own_objections_work(&listener);
+    announce_return(&name, &briefer);
+    cluster_run(cluster, SECOND_US); /* only a recovery can have both in the lane at once */
+    submit_marked(cluster, &name, &briefer);
+    cluster_run(cluster, SECOND_US);
+    expect_settled_and_end(cluster, &name, longer);
+}
+
+static void a_briefer_objection_returns_behind_one_under_way_then_the_longer_one_stands(void **state) {
+    (void)state;
+    for (unsigned story = 0; story < 4; story++) expect_the_longer_one_under_way_to_stand(story & 1, story & 2);
+}
+
+static void a_narrower_objection_and_its_withdrawal_move_to_a_new_key_then_none_stands(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks wide = marks_for(REACH_AND_BELOW, 7200);
+    const struct item_tell narrow = {
+        .subject = name, .observation = slice_of_text(OBSERVATION_UNBLOCK), .marks = marks_for(REACH_ITSELF, 7200)};
+    struct refusal refusal;
+    submit_marked(cluster, &name, &wide);
+    cluster_run(cluster, SECOND_US);
+    own_objections_hear_tell(&listener, &narrow);
+    assert_int_equal(own_objections_retract(&listener, &name, &refusal), STATUS_OK);
+    bring_back(cluster, &name, &narrow.marks);
+    bring_back(cluster, &name, NULL);
+    work(cluster, &listener, 30, SECOND_US);
+    assert_int_equal(own_objections_all(&listener)->count, 0);
+    own_objections_free(&listener.objections);
+    own_memory_free(&listener.memory);
+    cluster_free(cluster);
+}
+
+/* The lane is never seen idle here. */
+static void a_settled_word_follows_a_told_one_then_a_returned_objection_yields_to_it(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    const struct item_subject other = {name.topic, slice_of_text("other.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks brief = marks_for(REACH_ITSELF, 600), last = marks_for(REACH_ITSELF, 3600);
+    tell_marked(cluster, &name, &brief);
+    cluster_run(cluster, SECOND_US);
+    (void)object(&listener, &name);
+    submit_marked(cluster, &name, &last);
+    cluster_run(cluster, SECOND_US);
+    submit_word(cluster, &other, true);
+    assert_false(lane_is_idle(&listener));
+    own_objections_work(&listener);
+    assert_false(find(&listener, &name)->is_pending);
+    bring_back(cluster, &name, &brief);
+    expect_settled_and_end(cluster, &name, last);
+}
+
+static void a_longer_report_passes_unheard_behind_a_told_one_then_a_returned_objection_yields_to_it(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks brief = marks_for(REACH_ITSELF, 600), last = marks_for(REACH_ITSELF, 7200);
+    tell_marked(cluster, &name, &brief);
+    cluster_run(cluster, SECOND_US);
+    submit_marked(cluster, &name, &last);
+    cluster_run(cluster, SECOND_US);
+    bring_back(cluster, &name, &brief);
+    expect_settled_and_end(cluster, &name, last);
+}
+
+static void an_old_queue_leaves_behind_a_longer_objection_under_way_then_that_stands(void **state) {
+    (void)state;
+    const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
+    struct test_cluster *cluster = start(&listener);
+    const struct report_marks brief = marks_for(REACH_ITSELF, 600), last = marks_for(REACH_ITSELF, 7200);
+    announce_return(&name, &last);
+    lose_memory(cluster);
+    submit_marked(cluster, &name, &brief);
+    expect_settled_and_end(cluster, &name, last);
+}
+
 static void a_guess_has_ended_then_a_restart_with_an_earlier_clock_does_not_revive_it(void **state) {
     (void)state;
     const struct item_subject name = {slice_of_text(TOPIC_THREATS), slice_of_text("shop.example")};
@@ -595,6 +694,11 @@ int main(void) {
         cmocka_unit_test(a_brief_report_corrects_a_pending_word_then_that_is_not_made_again),
         cmocka_unit_test(a_guess_ends_before_a_longer_objection_is_seen_then_that_is_not_withdrawn),
         cmocka_unit_test(two_objections_return_behind_a_guess_then_the_longer_one_stands),
+        cmocka_unit_test(a_briefer_objection_returns_behind_one_under_way_then_the_longer_one_stands),
+        cmocka_unit_test(a_narrower_objection_and_its_withdrawal_move_to_a_new_key_then_none_stands),
+        cmocka_unit_test(a_settled_word_follows_a_told_one_then_a_returned_objection_yields_to_it),
+        cmocka_unit_test(a_longer_report_passes_unheard_behind_a_told_one_then_a_returned_objection_yields_to_it),
+        cmocka_unit_test(an_old_queue_leaves_behind_a_longer_objection_under_way_then_that_stands),
         cmocka_unit_test(a_guess_has_ended_then_a_restart_with_an_earlier_clock_does_not_revive_it),
         cmocka_unit_test(a_chosen_end_lies_behind_the_stated_one_then_the_repeat_ends_there),
         cmocka_unit_test(a_briefer_report_follows_a_restart_then_it_counts_only_if_it_is_new),
