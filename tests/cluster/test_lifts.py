@@ -14,7 +14,7 @@ import time
 import clocks
 import skips
 from clocks import SteppedClock
-from cluster import Cluster, Member
+from cluster import Cluster, Member, Refused
 from following import Follower, certificate, tell
 from hosts import Host, reported
 from set_owner import Owner
@@ -337,6 +337,36 @@ def an_unblock_holds_or_says_so() -> None:
         assert is_listed("2001:db8:1:3::8") and not is_listed(address)
 
 
+def a_discarded_word_leaves_an_unblock_alone() -> None:
+    def ends() -> list[str]:
+        return [one["until"] for one in member.get("/v1/topics/threats/unblocks")["unblocks"]]
+
+    def post(path: str, *lines: object) -> str:
+        try:
+            return json.dumps(member.post(path, "\n".join(map(json.dumps, lines)), kind="application/x-ndjson"))
+        except Refused as refused:
+            return str(refused.body)
+
+    with Cluster(2, engine="native") as cluster:
+        member, other = cluster.members
+        retraction = {"topic": "threats", "subject": OWNER, "observation": "unblock"}
+        brief = retraction | {"llr": -3, "for": 600}
+        member.tell_lines([retraction | {"llr": -3}], "final")
+        other.kill()  # so the word stays pending
+        member.post("/v1/topics/threats/unblocks", OWNER, kind="text/plain")
+        before = ends()
+        for path, word in ("/v1/evidence", brief), ("/v1/retract", retraction):
+            for said in post(f"{path}?dry_run=true", word), post(path, word, "no item"):
+                # On a slow machine, the member's own report may be in the way by now.
+                assert re.search('"dry_run": true|"line": 2|not committed yet', said), said
+                assert ends() == before, (path, said)
+        assert '"accepted": 1' in post("/v1/retract", retraction) and ends() == []
+
+        member.post("/v1/topics/threats/unblocks", OTHER, kind="text/plain")
+        post("/v1/retract", retraction | {"subject": OTHER})
+        assert ends() == []
+
+
 def why_prints_a_cure() -> None:
     with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as host:
         member = cluster.members[0]
@@ -374,6 +404,7 @@ STORIES = [
     a_clock_in_doubt,
     a_restore,
     an_unblock_holds_or_says_so,
+    a_discarded_word_leaves_an_unblock_alone,
     why_prints_a_cure,
     a_host_is_told_why,
 ]

@@ -6,7 +6,7 @@ import unittest
 from collections.abc import Iterable
 
 from blocklists import CREDIMUS, ListCase, entries
-from cluster import Cluster
+from cluster import Cluster, Refused
 
 LEFT_OUT = {"10.0.0.1": "reserved", "8.0.0.0/8": "huge", "co.uk": "public_suffix"}
 
@@ -174,6 +174,11 @@ class ListMeaning(ListCase):
         self.report(attackers, [0])
         self.report(attackers, [0], llr="3")
         self.report(["198.51.100.4"], [0], llr="-2")
+        discarded = json.dumps({"topic": self.topic, "subject": "192.0.2.8", "observation": "o", "llr": 3})
+        self.assertEqual(first.post("/v1/evidence?dry_run=true", discarded)["accepted"], 1)
+        with self.assertRaisesRegex(Refused, '"line": 2'):
+            first.post("/v1/evidence", f"{discarded}\nno item", kind="application/x-ndjson")
+        self.report(["198.51.100.5"], [0], llr="-2")
         self.assertEqual(own(), (4, 2))
         self.assertIn("had 2 of the 4 subjects", self.command("overlap"))
         first.kill(signal.SIGTERM)

@@ -208,6 +208,33 @@ void objections_handle(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &run->text);
 }
 
-void objections_on_queued(struct request *request, const struct item_tell *tell) {
-    if (objections_is_one(tell)) own_objections_hear_tell(&request->http->hosts.fleet, tell);
+/* The owner's words. */
+
+bool objections_defer(struct request *request, const struct item *item) {
+    const bool is_tell = item->kind == ITEM_TELL;
+    const struct slice observation = is_tell ? item->tell.observation : item->retract.observation;
+    if (!slice_equal(observation, slice_of_text(OBSERVATION_UNBLOCK)) || (is_tell && !objections_is_one(&item->tell)))
+        return false;
+    /* Such a request keeps what it has passed, and must end at the very retraction that fails. */
+    if (!is_tell && request->may_be_partial && !request->is_dry) return false;
+    uint8_t bytes[ITEM_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    item_put(&writer, item);
+    text_put(&request->submission.deferred, bytes, writer.bytes);
+    return true;
+}
+
+enum status objections_pass_on(struct request *request, bool count, struct refusal *ret_refusal) {
+    struct text *words = &request->submission.deferred;
+    struct reader reader = reader_of(slice_of(words->data, count ? words->bytes : 0));
+    enum status status = words->failed ? refusal_of(ret_refusal, STATUS_TOO_LARGE, "the objections") : STATUS_OK;
+    struct item word;
+    while (status == STATUS_OK && item_take(&reader, &word, NULL) == STATUS_OK) {
+        if (word.kind == ITEM_TELL)
+            own_objections_hear_tell(&request->http->hosts.fleet, &word.tell);
+        else
+            status = hosts_hear_retraction(request->http, &word, ret_refusal);
+    }
+    text_free(words);
+    return status;
 }

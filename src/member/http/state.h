@@ -113,6 +113,7 @@ struct http {
     struct hosts hosts;
     struct followers followers;
     struct sources sources;
+    struct text uncounted;      /* the reports on subjects that wait for submitting_end, encoded */
     struct certified certified; /* those of this run, for lists */
     struct cached cache[CACHE_SLOTS];
     uint8_t content[CONTENT_BYTES_MAX]; /* decoded content of the item that is being read */
@@ -164,11 +165,15 @@ void stream_end_all(struct http *http);
 void stream_free(struct request *request);
 
 /* submitting.c */
-/* Before items that dedup_rewind may take back together. */
+/* Before items that submitting_rewind may take back together. */
 void submitting_begin(struct http *http);
 enum status submitting_add(struct http *http, struct replica_time now, const struct hashed_item *hashed,
                            struct slice content, struct dedup_place *ret_place) MUST_USE;
-/* So many items stay in the lane. The member flushes and commits them at the end of this turn. */
+/* Takes back all that was added since, when the queue was at `mark`. */
+void submitting_rewind(struct http *http, struct replica_mark mark);
+/* So many items have entered the lane. The member flushes and commits them at the end of this turn. */
+void submitting_announce(struct http *http, uint64_t count);
+/* The same for the last ones. All stay now, and so count in the lists' statistics. */
 void submitting_end(struct http *http, uint64_t count);
 
 /* write_admission.c */

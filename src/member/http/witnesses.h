@@ -40,8 +40,11 @@ struct objections_sent {
 };
 /* Warns the sender of a report in this list if that is an objection for which its budget has no room. */
 void objections_foresee(struct request *request, const struct record_topic *topic, const struct item_tell *tell);
-/* After a report on a list's subject has entered the queue. */
-void objections_on_queued(struct request *request, const struct item_tell *tell);
+/* A request may be a dry run, or be refused at a later line, so the owner's words on objections wait for its end. Returns whether this
+ * retraction, or this queued report on a list's subject, does. */
+bool objections_defer(struct request *request, const struct item *item);
+/* Passes them on to the fleet if they `count`, and forgets them. Fails as own_objections_retract does. */
+enum status objections_pass_on(struct request *request, bool count, struct refusal *ret_refusal) MUST_USE;
 void objections_handle(struct request *request);
 
 #endif

@@ -365,7 +365,7 @@ static void writes_note_lateness(struct request *request, struct replica_time no
     item_put(&writer, &note);
     const struct hashed_item hashed = hashed_item_of(&note, writer_slice(&writer));
     if (submitting_add(request->http, now, &hashed, slice_of(NULL, 0), &place) == STATUS_OK)
-        submitting_end(request->http, 1);
+        submitting_announce(request->http, 1);
 }
 
 /* A sensor goes on measuring, and a file has old rows: a further reading in a round is a duplicate, and a late one is
@@ -436,14 +436,15 @@ static enum status submit_draft(struct request *request, struct replica_time now
             (void)marks_warning(&draft->item.tell, &topic.record, &request->submission.ignored);
         if (draft->item.kind == ITEM_TELL) objections_foresee(request, &topic.record, &draft->item.tell);
     }
-    if (draft->item.kind == ITEM_RETRACT) TRY(hosts_hear_retraction(request->http, &draft->item, ret_refusal));
+    if (draft->item.kind == ITEM_RETRACT && !objections_defer(request, &draft->item))
+        TRY(hosts_hear_retraction(request->http, &draft->item, ret_refusal));
     if (draft->item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, draft, ret_refusal));
     bool is_report = draft->item.kind == ITEM_TELL && item_subject_of(&draft->item) == NULL;
     enum status status =
         is_ask ? submit_listed_ask(request, draft) : (is_report ? submit_report : submit_item)(request, now, draft);
     if (!is_ask && may_be_repeated(status)) return judge_repeated(request, draft, status, ret_refusal);
     if (status == STATUS_OK && draft->item.kind == ITEM_TELL && !is_report)
-        objections_on_queued(request, &draft->item.tell);
+        (void)objections_defer(request, &draft->item);
     return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
 }
 
@@ -499,8 +500,7 @@ static struct form_list writes_evidence_list(const struct request *request, form
 
 static void submit_list(struct request *request, struct form_list list) {
     struct submission *s = &request->submission;
-    struct replica *replica = http_replica(request->http);
-    struct replica_mark mark = replica_mark(replica);
+    struct replica_mark mark = replica_mark(http_replica(request->http));
     submitting_begin(request->http);
     enum status ended = submit_all(request, &list, &s->refusal);
     if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0 && s->duplicates + s->late == 0)) {
@@ -512,9 +512,16 @@ static void submit_list(struct request *request, struct form_list list) {
         s->position = list.index;
     }
     bool is_kept = !request->is_dry && (!s->is_cut_short || request->may_be_partial);
+    /* The lane refuses to retract an objection that is only pending, which is withdrawn all the same. */
+    bool is_first_refused = !request->is_dry && s->is_cut_short && s->position == 0;
+    if (objections_pass_on(request, is_kept || is_first_refused, &s->refusal) != STATUS_OK) {
+        is_kept = false;
+        s->is_cut_short = true;
+        s->line = 1;
+        s->position = 0;
+    }
     if (!is_kept && s->accepted > 0) {
-        replica_rewind(replica, mark);
-        dedup_rewind(&request->http->index->dedup);
+        submitting_rewind(request->http, mark);
         if (s->is_cut_short) s->accepted = 0;
     }
     if (request->is_dry && !s->is_cut_short) {
