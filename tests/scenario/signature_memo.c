@@ -1,4 +1,4 @@
-/* A memory of signatures, put in front of crypto/ed25519.h by the linker (--wrap) in the simulator's own binary and nowhere else.
+/* A memory of signatures, put in front of crypto/ed25519.h by the linker (--wrap) in the simulator's own binary and in slow tests.
  *
  * A simulated vote is signed by one member and verified by all the others, in one process: that is the same question n - 1 times, and
  * nearly all of the time that a simulated second needs. A member that comes back signs again what it signed before, and so does the same

@@ -14,8 +14,11 @@ foreach name : ['budgets', 'covers', 'epochs', 'juries', 'levels', 'members', 'm
 endforeach
 machine_workload = files('workload.c')
 foreach name : ['refound', 'snapshot']
-  test(name, executable('test_machine_' + name, 'test_' + name + '.c', machine_workload, dependencies: [machine_world_dep, machine_dep, cmocka]),
-    suite: ['machine'] + (name == 'snapshot' ? ['slow'] : []))
+  program = executable('test_machine_' + name, 'test_' + name + '.c', machine_workload, dependencies: [machine_world_dep, machine_dep, cmocka])
+  test(name, program, suite: ['machine'] + (name == 'snapshot' ? ['slow'] : []))
+  if name == 'snapshot'
+    test('snapshot at length', program, env: {'CREDIMUS_LONG': 'yes'}, suite: ['machine', 'slow', 'release'])
+  endif
 endforeach
 foreach name : ['admission', 'due', 'bitset', 'question_entry', 'membership', 'order']
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', dependencies: [machine_dep, cmocka]),

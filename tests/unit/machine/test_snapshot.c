@@ -15,6 +15,11 @@ static uint64_t number_from(const char *name, uint64_t otherwise) {
     return given == NULL ? otherwise : strtoull(given, NULL, 10);
 }
 
+/* The release checks run four times as many. */
+static uint64_t snapshot_test_count(const char *name, uint64_t in_short) {
+    return number_from(name, getenv("CREDIMUS_LONG") != NULL ? 4 * in_short : in_short);
+}
+
 static void snapshot_test_free_slice(struct slice slice) { free((void *)(uintptr_t)slice.data); }
 
 /* What the saved states had in them: a test of random states is worth what these say. */
@@ -140,7 +145,7 @@ static void run_seed(uint64_t seed, uint32_t blocks, struct snapshot_test_seen *
 static void random_states_loaded_then_the_same_roots_ever_after(void **state) {
     (void)state;
     enum { BLOCKS = 110 };
-    uint64_t first = number_from("SEED", 1), count = number_from("SEEDS", 200);
+    uint64_t first = number_from("SEED", 1), count = snapshot_test_count("SEEDS", 50);
     struct snapshot_test_seen seen = {.snapshots = 0};
     for (uint64_t seed = first; seed < first + count; seed++) {
         print_message("seed %llu\n", (unsigned long long)seed);
@@ -217,7 +222,7 @@ static void snapshot_test_grow(uint64_t seed, uint32_t founders, uint32_t heads)
 static void a_grown_group_believes_what_a_roomy_one_does(void **state) {
     (void)state;
     uint64_t first = number_from("SEED", 1);
-    for (uint64_t seed = first; seed < first + number_from("SEEDS", 10); seed++)
+    for (uint64_t seed = first; seed < first + snapshot_test_count("SEEDS", 3); seed++)
         snapshot_test_grow(seed, 4 + (uint32_t)(seed % 3), 13);
     snapshot_test_grow(first, 5, MEMBERS_MAX);
 }
@@ -324,7 +329,7 @@ static void assert_refused_or_another(const struct snapshot_test_sample *sample,
 
 static void byte_changed_then_refused_or_another_root(void **state) {
     (void)state;
-    uint64_t seed = number_from("SEED", 3), rounds = number_from("ROUNDS", 4000);
+    uint64_t seed = number_from("SEED", 3), rounds = snapshot_test_count("ROUNDS", 1000);
     struct snapshot_test_sample sample = snapshot_test_sample_of(seed, 5, 40, 160);
     struct prng prng = prng_seeded(seed);
     uint8_t *bytes = malloc(sample.snapshot.bytes);
