@@ -20,6 +20,7 @@ struct jury_model_ballot {
     uint32_t member, odds;
     int64_t vote;
     uint64_t epoch, height, time_us;
+    bool has_lapsed; /* with its case */
 };
 
 struct jury_model_case {
@@ -40,6 +41,7 @@ struct jury_model {
     struct jury_model_begun {
         struct question_id question;
         uint64_t since_us;
+        uint32_t liars; /* more than so many had voted then */
     } begun[JURY_MODEL_OPEN_MOST];
     uint64_t begun_count, lapsed;
 };
@@ -77,7 +79,8 @@ void sim_jury_executed(struct sim_member *body, uint32_t member, const struct it
                                                               item->tell.loglik[0],
                                                               machine_roster(body->machine)->epoch,
                                                               machine_height(body->machine),
-                                                              machine_time_us(body->machine)};
+                                                              machine_time_us(body->machine),
+                                                              false};
 }
 
 static const struct docket_ballot *jury_model_ballot_of(const struct docket_entry *entry, uint32_t member) {
@@ -96,7 +99,7 @@ static bool jury_model_is_faithful(const struct sim_member *body, const struct r
     if (counted != NULL && (counted->vote >= 0) != (counted->odds > 0)) return false;
     for (size_t i = 0; i < sim->jury->ballots_count; i++) {
         const struct jury_model_ballot *cast = &sim->jury->ballots[i];
-        if (cast->member != member || cast->epoch < epoch->since[member]) continue;
+        if (cast->member != member || cast->has_lapsed || cast->epoch < epoch->since[member]) continue;
         if (!question_id_equal(&cast->question, &verdict->question)) continue;
         if (counted != NULL && counted->vote == cast->vote && counted->odds == cast->odds) return true;
         if (is_owed && cast->height > terms_height && cast->time_us + SIM_BALLOT_LIFE_US > verdict->verdict_time_us)
@@ -236,8 +239,24 @@ static bool jury_model_see_case(void *context, uint64_t index) {
     for (uint32_t m = 0; m < body->sim->config.members; m++)
         voters += member_set_has(&round.heard, m) && machine_weight(body->machine, m) > 0;
     if (voters > liars && model->begun_count < JURY_MODEL_OPEN_MOST)
-        model->begun[model->begun_count++] = (struct jury_model_begun){subject.id, machine_time_us(body->machine)};
+        model->begun[model->begun_count++] =
+            (struct jury_model_begun){subject.id, machine_time_us(body->machine), liars};
     return true;
+}
+
+/* A begun case is gone. Even its youngest ballots go with it, but only if enough to begin it have had a whole lifetime. */
+static void jury_model_lapse(const struct sim_member *body, const struct jury_model_begun *begun,
+                             uint64_t lifetime_us) {
+    struct jury_model *model = body->sim->jury;
+    struct jury_model_ballot *end = model->ballots + model->ballots_count;
+    struct member_set old = {0};
+    for (const struct jury_model_ballot *cast = model->ballots; cast < end; cast++)
+        if (!cast->has_lapsed && question_id_equal(&cast->question, &begun->question) &&
+            cast->time_us + lifetime_us <= machine_time_us(body->machine))
+            (void)member_set_add(&old, cast->member);
+    if (member_set_count(&old) <= begun->liars) return;
+    for (struct jury_model_ballot *cast = model->ballots; cast < end; cast++)
+        cast->has_lapsed |= question_id_equal(&cast->question, &begun->question);
 }
 
 /* Returns what differs, or NULL. In a large state, sweeps and expiry may lag. */
@@ -251,6 +270,7 @@ static const char *jury_model_account(struct sim_member *body, const struct reco
     for (uint64_t i = model->begun_count, index; i > 0; i--) {
         struct jury_model_begun *begun = &model->begun[i - 1];
         if (machine_find_question(body->machine, &begun->question, &index) != STATUS_OK) {
+            jury_model_lapse(body, begun, topic->terms.lifetime_us);
             *begun = model->begun[--model->begun_count];
             model->lapsed++;
         } else if (deadline_us > 0 && machine_time_us(body->machine) - begun->since_us >= deadline_us) {
