@@ -142,28 +142,31 @@ static void run_seed(uint64_t seed, uint32_t blocks, struct snapshot_test_seen *
     workload_free(workload);
 }
 
+/* The number of the first kind of state that was seen fewer than five times, or -1. */
+static int snapshot_test_lacking(const struct snapshot_test_seen *seen) {
+    const uint64_t kinds[] = {seen->open_panels, seen->open_pools, seen->verdicts,        seen->sheets,
+                              seen->spoilt,      seen->openings,   seen->families_open,   seen->families_closed,
+                              seen->challenges,  seen->apart,      seen->enhanced,        seen->sealed,
+                              seen->alarms,      seen->proven,     seen->late_challenges, seen->epochs,
+                              seen->vacant,      seen->proposals,  seen->reopened};
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
+        if (kinds[i] < 5) return (int)i;
+    return -1;
+}
+
+/* Some kinds of state are rare, so further seeds follow until all were seen. A replay of a few seeds needs none. */
 static void random_states_loaded_then_the_same_roots_ever_after(void **state) {
     (void)state;
-    enum { BLOCKS = 110 };
-    uint64_t first = number_from("SEED", 1), count = snapshot_test_count("SEEDS", 50);
+    enum { BLOCKS = 110, SEEDS_MIN = 50, FURTHER_SEEDS_MAX = 350 };
+    uint64_t first = number_from("SEED", 1), count = snapshot_test_count("SEEDS", SEEDS_MIN), end = first + count;
     struct snapshot_test_seen seen = {.snapshots = 0};
-    for (uint64_t seed = first; seed < first + count; seed++) {
+    for (uint64_t seed = first; seed < end || (count >= SEEDS_MIN && snapshot_test_lacking(&seen) >= 0); seed++) {
+        if (seed == end + FURTHER_SEEDS_MAX) fail_msg("kind %d of state is too rare", snapshot_test_lacking(&seen));
         print_message("seed %llu\n", (unsigned long long)seed);
         run_seed(seed, seed % 20 == 0 ? 5 * BLOCKS : BLOCKS, &seen);
     }
     print_message("%llu snapshots, %llu bytes on average\n", (unsigned long long)seen.snapshots,
                   (unsigned long long)(seen.bytes / seen.snapshots));
-    if (count < 50) return;
-    const uint64_t kinds[] = {seen.open_panels, seen.open_pools, seen.verdicts,        seen.sheets,
-                              seen.spoilt,      seen.openings,   seen.families_open,   seen.families_closed,
-                              seen.challenges,  seen.apart,      seen.enhanced,        seen.sealed,
-                              seen.alarms,      seen.proven,     seen.late_challenges, seen.epochs,
-                              seen.vacant,      seen.proposals,  seen.reopened};
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        print_message("%llu ", (unsigned long long)kinds[i]);
-        assert_true(kinds[i] >= 5);
-    }
-    print_message("\n");
 }
 
 /* Apart from what they take, places make no difference to any belief or weight. */
