@@ -128,8 +128,15 @@ static void too_few_answers_or_one_class_are_refused(void **state) {
     assert_int_equal(trial_check(&cases, &usual), TRIAL_TOO_FEW);
 }
 
-/* Whether any two judges can give the wrong answer its lead, also without the votes of any `removed`. */
+/* Whether any two judges can give the wrong answer its lead, also without the votes of any `removed`.
+ * A jury rounds each strength to 1/65536 of the greatest (docs/trust/belief.md), which decides a lead of just decide-at. */
 static bool trial_test_can_mislead(const struct known_case *one, const int64_t *strengths, uint32_t removed) {
+    enum { STEPS = 65536 };
+    int64_t greatest = 1, rounded[BENCH_JUDGES_MAX];
+    for (uint32_t j = 0; j < BENCH_JUDGES_MAX; j++)
+        if (strengths[j] > greatest) greatest = strengths[j];
+    for (uint32_t j = 0; j < BENCH_JUDGES_MAX; j++)
+        rounded[j] = llround((double)strengths[j] * STEPS / (double)greatest) * greatest;
     for (uint32_t liars = 0; liars < 1u << BENCH_JUDGES_MAX; liars++) {
         bool holds = __builtin_popcount(liars) == 2;
         for (uint32_t out = 0; out < 1u << BENCH_JUDGES_MAX && holds; out++) {
@@ -137,8 +144,8 @@ static bool trial_test_can_mislead(const struct known_case *one, const int64_t *
             if ((uint32_t)__builtin_popcount(out) > removed) continue;
             for (uint32_t j = 0; j < BENCH_JUDGES_MAX; j++)
                 if ((out >> j & 1) == 0)
-                    lead += (liars >> j & 1) != 0 || one->votes[j] != one->truth ? strengths[j] : -strengths[j];
-            holds = lead >= usual.decide_at;
+                    lead += (liars >> j & 1) != 0 || one->votes[j] != one->truth ? rounded[j] : -rounded[j];
+            holds = lead >= usual.decide_at * STEPS;
         }
         if (holds) return true;
     }
