@@ -46,6 +46,8 @@ class Case(NamedTuple):
             "code": own.choices((0, 1, 2), (5, 4, 1))[0],
             "noise": own.random(),
             "judges": ",".join(str(label ^ (own.random() < 0.08)) for _ in range(3)),
+            "blurred": int(self.p + own.uniform(-0.05, 0.05) > 0.5),
+            "loose": round(0.3 * label + 0.7 * own.random(), 4),
         }
 
 
@@ -85,11 +87,18 @@ def sides(table: str) -> dict[str, bool]:
 
 
 class Outputs(unittest.TestCase):
+    def test_a_number_that_fits_its_labels_only_on_average_turns_none(self) -> None:
+        done = run(f"combine {write('t.csv', 'y_true,y_pred,y_prob', '{truth},{label},{loose}')} {CALIBRATED}")
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertRegex(done.stderr, "contradicts the vote beside it.*--column ignore=y_pred")
+
     def test_a_calibrated_jury_gets_the_scores(self) -> None:
         for header, row, options, refusals, *choices in [
             ("y_true,y_pred,y_prob", "{truth},{cut},{p}", "", 0),
             ("y_true,y_pred,y_prob", "{truth},{cut},{q}", "", 0),
             ("y_true,y_pred,probability", "{truth},{cut},{percent}", "", 0),
+            ("y_true,y_pred,y_prob", "{truth},{blurred},{q}", "", 0),
+            ("y_true,y_pred,probability", "{truth},{blurred},{percent}", "", 0),
             ("truth,predict,p0,p1", "{truth},{cut},{q},{p}", "", 0),
             ("smoker,male,score,truth", "{flags},{p},{truth}", "", 0),
             ("smoker,male,ratio,score,target", "{flags},{noise},{p},{truth}", "", 0),

@@ -166,6 +166,8 @@ static void survey_add_pair(struct survey_column *column, struct slice label, do
         if (range->count == 0 || score < range->least) range->least = score;
         if (range->count++ == 0 || score > range->most) range->most = score;
         range->sum += score;
+        range->above_half[0] += score > 0.5;
+        range->above_half[1] += score > 50;
     }
 }
 
@@ -330,10 +332,14 @@ uint32_t survey_owner_beside(const struct survey_column *labels, const json_t *h
         return PLAIN_NO_VOTE;
     const bool is_first_high = ranges[0].sum * ranges[1].count > ranges[1].sum * ranges[0].count;
     const struct survey_range low = ranges[is_first_high], high = ranges[!is_first_high];
-    const double half = labels->partner->large > 0 ? 50 : 0.5;
+    const bool is_percent = labels->partner->large > 0;
+    const double half = is_percent ? 50 : 0.5;
     const bool is_cut = high.count > 0 && low.most <= high.least && low.least < half;
-    if (!is_cut && !(may_overlap && low.sum < half * low.count && high.sum >= half * high.count))
-        return PLAIN_NO_VOTE;
+    /* The averages alone would fit every other column of noise. */
+    const uint64_t misfits = low.above_half[is_percent] + high.count - high.above_half[is_percent];
+    const bool is_near = low.sum < half * low.count && high.sum >= half * high.count &&
+                         10 * misfits <= (uint64_t)low.count + high.count;
+    if (!is_cut && !(may_overlap && is_near)) return PLAIN_NO_VOTE;
     return is_first_high ? first : 1 - first;
 }
 
