@@ -46,8 +46,7 @@ class Case(NamedTuple):
             "code": own.choices((0, 1, 2), (5, 4, 1))[0],
             "noise": own.random(),
             "judges": ",".join(str(label ^ (own.random() < 0.08)) for _ in range(3)),
-            "blurred": int(self.p + own.uniform(-0.05, 0.05) > 0.5),
-            "loose": round(0.3 * label + 0.7 * own.random(), 4),
+            "blurred": int(self.p + own.uniform(-0.03, 0.03) > 0.5),
         }
 
 
@@ -87,10 +86,17 @@ def sides(table: str) -> dict[str, bool]:
 
 
 class Outputs(unittest.TestCase):
-    def test_a_number_that_fits_its_labels_only_on_average_turns_none(self) -> None:
-        done = run(f"combine {write('t.csv', 'y_true,y_pred,y_prob', '{truth},{label},{loose}')} {CALIBRATED}")
-        self.assertEqual(done.returncode, 1, done.stderr)
-        self.assertRegex(done.stderr, "contradicts the vote beside it.*--column ignore=y_pred")
+    def test_a_number_turns_labels_only_if_it_fits_most_of_each_class(self) -> None:
+        for status, counts in [
+            (1, {"0,0.1": 60, "0,0.7": 40, "1,0.3": 40, "1,0.9": 60}),  # only the averages fit
+            (1, {"0,0.1": 180, "0,0.4": 5, "1,0.3": 6, "1,0.9": 9}),  # only the common class fits
+            (0, {"0,0.1": 99, "0,0.7": 1, "1,0.5": 40, "1,0.9": 60}),  # a tie fits either
+        ]:
+            rows = [f"{cells[0]},{cells}" for cells, count in counts.items() for _ in range(count)]
+            Path("t.csv").write_text("id,y_true,y_pred,y_prob\n" + "".join(f"c{i},{r}\n" for i, r in enumerate(rows)))
+            done = run(f"combine t.csv {CALIBRATED}")
+            self.assertEqual(done.returncode, status, (counts, done.stderr))
+            self.assertEqual("contradicts the vote beside it" in done.stderr, status == 1, done.stderr)
 
     def test_a_calibrated_jury_gets_the_scores(self) -> None:
         for header, row, options, refusals, *choices in [

@@ -166,6 +166,8 @@ static void survey_add_pair(struct survey_column *column, struct slice label, do
         if (range->count == 0 || score < range->least) range->least = score;
         if (range->count++ == 0 || score > range->most) range->most = score;
         range->sum += score;
+        range->below_half[0] += score < 0.5;
+        range->below_half[1] += score < 50;
         range->above_half[0] += score > 0.5;
         range->above_half[1] += score > 50;
     }
@@ -336,9 +338,9 @@ uint32_t survey_owner_beside(const struct survey_column *labels, const json_t *h
     const double half = is_percent ? 50 : 0.5;
     const bool is_cut = high.count > 0 && low.most <= high.least && low.least < half;
     /* The averages alone would fit every other column of noise. */
-    const uint64_t misfits = low.above_half[is_percent] + high.count - high.above_half[is_percent];
     const bool is_near = low.sum < half * low.count && high.sum >= half * high.count &&
-                         10 * misfits <= (uint64_t)low.count + high.count;
+                         low.above_half[is_percent] <= low.count / 10 &&
+                         high.below_half[is_percent] <= high.count / 10;
     if (!is_cut && !(may_overlap && is_near)) return PLAIN_NO_VOTE;
     return is_first_high ? first : 1 - first;
 }

@@ -31,7 +31,7 @@ struct survey_column {
     const struct survey_column *partner;
     struct survey_range {
         uint32_t count;
-        uint32_t above_half[2]; /* as fractions, and as percentages */
+        uint32_t below_half[2], above_half[2]; /* as fractions, and as percentages */
         double least, most, sum;
     } beside[2];
 };
@@ -85,7 +85,7 @@ double survey_agreement(const struct evidence_row *row, const uint32_t *columns,
 /* Whether it is full of hypotheses in words, whatever it is called. */
 bool survey_has_hypotheses(const struct survey_column *column, const json_t *hypotheses);
 /* The one of two classes that the partner of these labels is the probability of, wherever they were cut; else PLAIN_NO_VOTE. Unless
- * `may_overlap`, one cut must explain every label; otherwise one half may explain nine in ten. */
+ * `may_overlap`, one cut must explain every label; otherwise one half may explain nine in ten of each. */
 uint32_t survey_owner_beside(const struct survey_column *labels, const json_t *hypotheses, uint32_t affirmed,
                              bool may_overlap);
 
