@@ -190,6 +190,16 @@ class Checks(Files):
             (self.folder / "a").write_text(text)
             self.assertIn(advice, self.call(f"spot-check a {more} --dry-run").stderr)
 
+    def test_a_flaw_does_not_pass_in_silence(self) -> None:
+        self.write("b", [("id", "vote"), ("x", "fail"), ("y", "pass")])
+        for line in "combine a b", "spot-check a b --dry-run", "spot-check b --answers a --dry-run":
+            self.write("a", [("id", "hallucination"), ("x", "true"), ("y", "false")])
+            for more in "", "--hypotheses pass,fail":
+                self.assertIn("add --map hallucination:1=fail", self.call(f"{line} {more}").stderr)
+            self.assertNotIn("1 and true", self.call(f"{line} --map hallucination:1=fail").stderr)
+            self.write("a", [("id", "hallucination_free"), ("x", "false"), ("y", "true")])
+            self.assertNotIn("flaw", self.call(line).stderr)
+
     def test_flags_and_codes_are_no_second_truth(self) -> None:
         self.lay_out("01")
         for head in "truth,true_positive", "y_true,final", "label,is_new", "truth,prediction", "machine_failure,fold":

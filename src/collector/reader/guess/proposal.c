@@ -8,6 +8,11 @@
 #include "text/scan.h"
 #include "text/words.h"
 
+#define PROPOSAL_FLAWS                                                                                                   \
+    "hallucinat*|fabricat*|unfaithful|ungrounded|unsupported|contradict*|inconsistent|inaccurate|irrelevant|incorrect|"  \
+    "wrong|error*|mistake*|bug*|defect*|flaw*|broken|invalid|unsafe|harm|harmful*|toxic*|offensive|abusive|hate*|bias*|" \
+    "violat*|jailbr*|leak*|refusal|flagged|spam|fraud*|anomal*"
+
 struct proposal_review *proposal_open(void) {
     struct proposal_review *proposal = calloc(1, sizeof *proposal);
     CHECK(proposal != NULL);
@@ -74,12 +79,36 @@ void proposal_warn_of_column(const struct evidence_row *row, const struct upload
 
 /* One file. */
 
+/* Under "hallucination", some tools write true where they have found one, and others where that check has passed. */
+static void proposal_warn_of_flaw(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i) {
+    const json_t *classes = row->terms.hypotheses;
+    const struct survey_column *column = row->surveyed[i];
+    const enum column_role role = row->roles[i];
+    const uint32_t one = row->layout.classes[i];
+    struct blame advice = {0};
+    if (row->layout.pinned != NULL || row->number > 0 || one == PLAIN_NO_VOTE ||
+        (role != COLUMN_VOTE && role != COLUMN_TRUTH && role != COLUMN_PROBABILITY) ||
+        !(survey_has_flags(column) || survey_has_shares(column)) || !words_occur(column->name, PROPOSAL_FLAWS) ||
+        words_occur(column->name, "no|not|non|free|pass*") ||
+        vote_find(classes, slice_of_text("fail"), PLAIN_NO_VOTE) != 1 - one ||
+        vote_mapped(classes, reading->guide, column->column) != PLAIN_NO_VOTE)
+        return;
+    advice_map(&advice, column->column, slice_of_text("1"), (const char *)row->layout.names[1 - one].data);
+    proposal_warn(
+        reading->layouts->proposal,
+        json_sprintf(
+            "%s: the column \"%s\" is named after a flaw, but its 1 and true count for \"%s\". If they mark the flaw, add %s",
+            reading->name, proposal_shown(column->column.name).text, (const char *)row->layout.names[one].data,
+            advice.text));
+}
+
 static void proposal_warn_of_columns(const struct evidence_row *row, const struct upload_reading *reading) {
     const bool lacks_numbers =
         row->layout.places[COLUMN_VOTE] != LAYOUT_NONE && !row->layout.has_shares[row->layout.places[COLUMN_VOTE]] &&
         !row->has[COLUMN_CONFIDENCE] && !row->has[COLUMN_PROBABILITY] && !row->has[COLUMN_LOGLIK];
     for (uint32_t i = 0; i < row->record->count; i++) {
         const struct survey_column *column = row->surveyed[i];
+        proposal_warn_of_flaw(row, reading, i);
         if (row->is_given[i]) continue;
         /* Prodigy keeps the labels that the annotator has turned down. */
         if (row->roles[i] == COLUMN_REMARK && scan_is(column->name, "answer") &&

@@ -89,7 +89,8 @@ static void proposal_warn_of_digits(const struct evidence_row *row, const struct
     const uint32_t one = row->layout.classes[i];
     if (reading->layouts == NULL || !reading->layouts->proposal->doubts_classes || !reading->wants_answers ||
         row->number > 0 || one == PLAIN_NO_VOTE || !survey_has_flags(row->surveyed[i]) ||
-        one == vote_affirmed(row->terms.hypotheses, row->record->names[i], true))
+        one == vote_affirmed(row->terms.hypotheses, row->record->names[i], true) ||
+        one == vote_mapped(row->terms.hypotheses, reading->guide, row->record->columns[i]))
         return;
     proposal_warn(reading->layouts->proposal,
                   json_sprintf("%s: 1 and true are taken for \"%s\"; say what they mean with --map 1=CLASS",
