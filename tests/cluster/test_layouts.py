@@ -384,6 +384,8 @@ class Containers(Files):
         for title in [], [("Monday",)]:
             self.write("a", [*title, ("split", "name", "class"), *(("test", *it) for it in self.truth.items())])
             self.assertEqual(self.outcomes(JURY), self.truth)
+            (self.folder / "a").write_text((self.folder / "a").read_text(), newline="\r")
+            self.assertEqual(self.outcomes(JURY), self.truth)
         self.lay_out(["question", "bug"])
         self.write("a", [("ticket_id", "predicted_label"), *self.truth.items()])
         self.assertEqual(self.outcomes(JURY), self.truth)

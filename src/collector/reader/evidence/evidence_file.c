@@ -307,7 +307,7 @@ static enum status evidence_open_table(struct evidence_file *file, char *text, s
                                 layout_holds(file->reading));
     }
     const bool is_nameless = file->reading->topic != NULL && file->terms.kind == EVIDENCE_VOTES &&
-                             sheet_would_take_row(slice_of(text, bytes), evidence_judge_header, file->reading);
+                             sheet_would_take_row(text, bytes, evidence_judge_header, file->reading);
     enum status status =
         is_nameless ? STATUS_MISSING
                     : sheet_open_judged(text, bytes, evidence_judge_header, file->reading, ret_sheet, ret_blame);

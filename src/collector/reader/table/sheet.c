@@ -223,9 +223,10 @@ static enum status sheet_open_named(char *text, size_t bytes, struct sheet *shee
     return sheet_take_header(sheet, ret_blame);
 }
 
-bool sheet_would_take_row(struct slice text, sheet_judge *judge, void *context) {
+bool sheet_would_take_row(char *text, size_t bytes, sheet_judge *judge, void *context) {
     const struct sheet sheet = {.judge = judge, .context = context};
-    const struct sheet_header header = sheet_find_header(&sheet, (const char *)text.data, text.bytes);
+    if (bytes > 0) end_lines(text, bytes);
+    const struct sheet_header header = sheet_find_header(&sheet, text, bytes);
     return header.titles > 0 && header.recurs;
 }
 

@@ -51,7 +51,7 @@ enum status sheet_open(char *text, size_t bytes, const struct sheet_column *colu
 enum status sheet_open_judged(char *text, size_t bytes, sheet_judge *judge, void *context, struct sheet *ret_sheet,
                               struct blame *ret_blame) MUST_USE;
 /* Whether that would pass over the first line for a row. A word like "test" makes one look like a header, but comes again below. */
-bool sheet_would_take_row(struct slice text, sheet_judge *judge, void *context);
+bool sheet_would_take_row(char *text, size_t bytes, sheet_judge *judge, void *context);
 /* Where a table's header is, or else its first row. */
 struct sheet_start {
     uint64_t line;
