@@ -201,7 +201,7 @@ class SpotCheck:
         subjects: The names of the cases. Default: pandas' index, or else their places.
         sureness: For members that give labels, their confidence in each; arranged as `models`.
         columns: For members that give one probability for two classes, that class, as `["fraud"]`. A frame may then
-            have such a column for each member. A column that is named after a class is always for that class.
+            have such a column for each member. A member's own Series that is named after a class is for that class.
         logarithms: As for `Calibration`, and so are `scale` and `base_rates`.
 
     Raises:

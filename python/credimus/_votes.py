@@ -87,9 +87,24 @@ def _label_and_score(output: Any) -> tuple[Any, Any] | None:
     return label, score
 
 
-def _is_bare_score(output: Output | Ballots) -> bool:
+def _is_bare_score(output: Output) -> bool:
     """As a frame's column, it could be one member's, or one class's of a single model."""
-    return isinstance(output, Output) and not output.header and is_lone(output, Names(()), None)
+    return not output.header and is_lone(output, Names(()), None)
+
+
+def _is_one_table(scores: Mapping[str, Output], classes: Names, column: object) -> bool:
+    """Whether a frame's columns are rather one model's scores for each class than several members' for that one."""
+    named = {classes.find(unmarked(name)) for name in scores if not name.isdecimal()}
+    if named - {None, classes.find(column)}:
+        return True
+    sums = (sum(map(number, row)) for row in zip(*(it.cases for it in scores.values()), strict=True))
+    return len(scores) == 2 and all(math.isnan(it) or abs(it - 1) < 1e-3 for it in sums)
+
+
+def _is_all_or_nothing(output: Output) -> bool:
+    """A decision tree's probabilities can all be 0.0 and 1.0, and then look like labels."""
+    given = (it for it in output.cases if not is_missing(it))
+    return not output.header and all(isinstance(it, float) and it in (0, 1) for it in given)
 
 
 def _doubts_of_classes(labels: list[str], classes: list[str], lone: list[object]) -> Iterator[str]:
@@ -160,11 +175,12 @@ class _Respelled(Names):
         super().__init__(
             own.get(it, text) if plain.count(it) == 1 else text for it, text in zip(plain, classes.texts, strict=True)
         )
-        self._usual = classes
+        self._plain = {it: place for place, it in enumerate(plain) if plain.count(it) == 1}
 
     def find(self, label: object) -> int | None:
-        """Also by the usual spelling."""
-        return self._usual.find(label) if (place := super().find(label)) is None else place
+        """Also in any other capitals."""
+        place = super().find(label)
+        return self._plain.get(text_of(label).lower()) if place is None else place
 
 
 def _unfloated(label: object) -> object:
@@ -172,10 +188,17 @@ def _unfloated(label: object) -> object:
     return int(label) if isinstance(label, float) and label.is_integer() else label
 
 
-def _guesses(output: Output | Ballots, classes: Names, column: object, sureness: object, dialect: _Dialect) -> Guesses:
+def _guesses(
+    output: Output | Ballots, classes: Names, column: list[Any] | None, sureness: object, dialect: _Dialect
+) -> Guesses:
     if isinstance(output, Ballots):
         return Guesses(array("b", answers_among(classes.texts, output, "ballots")), array("d", output.odds))
     if column is not None:
+        if sureness is None and _is_all_or_nothing(output):
+            if classes.find(1.0) is None:
+                dialect = dialect[0], dialect[1] or "probabilities", dialect[2]
+            elif classes.find(1.0) != classes.find(column[0]):
+                raise ValueError("its 0.0 and 1.0 may be labels or probabilities; give its labels as whole numbers")
         is_named = isinstance(output.name, str) and classes.find(unmarked(output.name)) is not None
         column = column if is_lone(output, classes, dialect[1]) and not is_named else None
     answers, gaps = Reading(output, classes, column, sureness, *dialect)._guess(output, sureness)
@@ -216,7 +239,9 @@ class Votes:
         column = None if columns is None else listed(columns, "columns")
         if column is not None and len(column) != 1:
             raise ValueError("columns must name one class; for several, label the members' own columns")
-        if column is None and columns_of(models) and any(_is_bare_score(it) for it in outputs.values()):
+        framed = outputs.items() if columns_of(models) else ()
+        scores = {name: it for name, it in framed if isinstance(it, Output) and _is_bare_score(it)}
+        if column is None and scores:
             raise ValueError(
                 "models has columns of scores; give one model's table in a list, or name them MEMBER:CLASS. "
                 "If each is one member's probability of one class, name that class, as in columns=['fraud']"
@@ -224,6 +249,11 @@ class Votes:
         self._name_cases(outputs, index_of(models) if columns_of(models) else None, subjects)
         named = None if hypotheses is None else listed(hypotheses, "hypotheses")
         self.classes = hypotheses_of(_classes(list(outputs.values()), dialect[1], column) if named is None else named)
+        if column is not None and _is_one_table(scores, _Respelled(self.classes, []), column[0]):
+            raise ValueError(
+                f"the columns {some(scores)} seem to be one model's scores for each class, not several members' for "
+                f"{some(column)}; give that table in a list, without columns="
+            )
         words = {name: _words_of(it) for name, it in outputs.items()}
         self.given_classes = _as_given(self.classes, [*(named or ()), *chain(*words.values())])
         self.members: dict[str, Guesses] = {}

@@ -94,6 +94,19 @@ class Finishing(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "columns=", SpotCheck, shares, classes)
         loud = self.votes.assign(**{"a.csv": self.votes["a.csv"].str.upper()})
         self.assertEqual(SpotCheck(loud, CLASSES).draw(seed=1).draw, self.check.draw(seed=1).draw)
+        loud.loc[loud.index[::2], "a.csv"] = self.votes["a.csv"].str.title()
+        self.assertEqual(SpotCheck(loud, CLASSES).draw(seed=1).draw, self.check.draw(seed=1).draw)
+
+    def test_no_probability_counts_for_the_other_class(self) -> None:
+        shares, classes = pd.DataFrame(chance.random((300, 2)), columns=[*"ab"]), ["ham", "spam"]
+        table = pd.DataFrame({0: 1 - shares["a"], 1: shares["a"]})
+        for frame in table, table.set_axis(classes, axis=1), shares.set_axis(["prob_HAM", "b"], axis=1):
+            self.assertRaisesRegex(ValueError, "one model's", SpotCheck, frame, classes, columns=["spam"])
+        shares["b"] = shares["b"].round()
+        plain = {name: pd.DataFrame({"ham": 1 - it, "spam": it}) for name, it in shares.items()}
+        wanted = SpotCheck(plain).draw(seed=1).draw
+        self.assertEqual(SpotCheck(shares, classes, columns=["spam"]).draw(seed=1).draw, wanted)
+        self.assertRaisesRegex(ValueError, "labels or probabilities", SpotCheck, shares, [0, 1], columns=[0])
 
     def command(self, line: str) -> dict:
         words = [Path(os.environ["CREDIMUS"]).resolve(), "spot-check", *self.votes, "--show", "texts.csv", "--json"]
