@@ -197,7 +197,7 @@ static int gate_verify(const struct gate_wait *wait, struct slice certificate) {
 
 static int gate_run(const struct invocation *invocation) {
     const char *timeout = option_text(invocation, OPTION_TIMEOUT, "1h"),
-               *within = option_text(invocation, OPTION_CHECKED_WITHIN, "1h"),
+               *within = option_text(invocation, OPTION_CHECKED_WITHIN, NULL),
                *output = option_text(invocation, OPTION_OUTPUT, NULL);
     char path[ROUND_PATH_BYTES];
     struct gate_wait wait = {.invocation = invocation};
@@ -205,7 +205,7 @@ static int gate_run(const struct invocation *invocation) {
     uint64_t timeout_us;
     if (options_duration(timeout, &timeout_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "timeout", timeout);
-    if (options_duration(within, &wait.within_us) != STATUS_OK)
+    if (within != NULL && options_duration(within, &wait.within_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "checked-within", within);
     if (option_given(invocation, OPTION_ANY) && option_given(invocation, OPTION_EXPECT))
         return command_misuse(invocation, "give either --any or --expect");
