@@ -52,8 +52,16 @@ static FILE *manual_page_open(const struct manual_page *page) {
     return file;
 }
 
-int manual_page_show(const struct manual_page *page) {
+/* A reader may stop before the end, as `head` does. */
+static void manual_page_copy(FILE *file) {
     char part[BUFSIZ];
+    bool is_written = true;
+    for (size_t bytes; is_written && (bytes = fread(part, 1, sizeof part, file)) > 0;)
+        is_written = fwrite(part, 1, bytes, stdout) == bytes && fflush(stdout) == 0;
+    if (!is_written && errno == EPIPE) clearerr(stdout);
+}
+
+int manual_page_show(const struct manual_page *page) {
     if (!site_has(site_installed(MANUAL_FOLDER "/credimus.1.txt").text)) return manual_page_ask_man(page);
     FILE *file = manual_page_open(page);
     if (file == NULL) {
@@ -62,7 +70,7 @@ int manual_page_show(const struct manual_page *page) {
         return COMMAND_USAGE;
     }
     pager_begin();
-    for (size_t bytes; (bytes = fread(part, 1, sizeof part, file)) > 0;) (void)fwrite(part, 1, bytes, stdout);
+    manual_page_copy(file);
     pager_end();
     const bool is_whole = ferror(file) == 0;
     (void)fclose(file);

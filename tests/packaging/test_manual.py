@@ -29,6 +29,19 @@ def check_page(name, options, text):
         assert sections.count(section) == 1, f"{name}: {sections}"
 
 
+def check_readers(program):
+    """One has gone before the page comes, as `head` may have. A pager outlives a Ctrl-C, and so must the program."""
+    command = [program, "help", "credimus-tables"]
+    gone, pipe = os.pipe()
+    os.close(gone)
+    done = subprocess.run(command, stdout=pipe, stderr=subprocess.PIPE)
+    assert (done.returncode, done.stderr) == (0, b""), done
+    done = subprocess.run(command, stdout=os.open("/dev/full", os.O_WRONLY), stderr=subprocess.PIPE)
+    assert done.returncode == 1 and b"can't be written" in done.stderr, done
+    done = subprocess.run(command, stdout=os.openpty()[1], env={**os.environ, "PAGER": "cat >/dev/null; kill -INT $PPID"})
+    assert done.returncode == 0, done
+
+
 def check_help_without_man(folder, pages):
     """The program and the pages lie as in the wheel."""
     module = Path(folder, "site-packages", "credimus")
@@ -56,6 +69,7 @@ def check_help_without_man(folder, pages):
         assert "there is no page" in asked(*words, expect=2)
     for words in ["credimus/../credimus.1"], ["credimus("], ["x", "credimus"], ["credimus" + "a" * 99]:
         assert "unknown command" in asked(*words, expect=2)
+    check_readers(program)
 
 
 def main():

@@ -1,6 +1,7 @@
 #include "cmd/terminal/pager.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,9 +60,12 @@ void pager_begin(void) {
 
 void pager_end(void) {
     if (pager == 0) return;
+    /* In less, Ctrl-C only cancels a search. If it ended this process, the shell and less would share the terminal. */
+    void (*const before)(int) = signal(SIGINT, SIG_IGN);
     if (fflush(stdout) != 0 && errno == EPIPE) clearerr(stdout);
     (void)dup2(terminal, STDOUT_FILENO);
     (void)close(terminal);
     while (waitpid(pager, NULL, 0) < 0 && errno == EINTR) continue;
+    (void)signal(SIGINT, before);
     pager = 0;
 }
