@@ -160,6 +160,16 @@ def check_interrupted():
         assert "interrupted; nothing is left" in demo.end(128 + number)
 
 
+def check_interrupted_while_a_command_waits():
+    """Without a quorum, the spot check would wait for ten minutes."""
+    demo = Demo()
+    demo.read_until("$ credimus spot-check")
+    for member in demo.note_members()[-3:]:
+        os.kill(member, signal.SIGSTOP)
+    demo.process.send_signal(signal.SIGINT)
+    assert "interrupted; nothing is left" in demo.end(128 + signal.SIGINT)
+
+
 def check_killed():
     """The kernel ends the members, the stopped ones too. The directory stays: nobody is left to remove it."""
     demo = Demo("--all")
@@ -248,7 +258,8 @@ def check_without_namespace():
 
 
 def main():
-    for check in (check_short_story, check_interrupted, check_killed, check_member_lost, check_whole_story_kept, check_web, check_without_namespace):
+    for check in (check_short_story, check_interrupted, check_interrupted_while_a_command_waits, check_killed, check_member_lost,
+                  check_whole_story_kept, check_web, check_without_namespace):
         began = time.monotonic()
         check()
         print(f"{check.__name__}: as it should be, {time.monotonic() - began:.1f} s", flush=True)

@@ -2,6 +2,7 @@
  * reader something, and it spends no line on spacing within a chapter. */
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -15,7 +16,7 @@
 #include "cmd/try/demo.h"
 
 /* The longest output of the story's commands has about 1,200 bytes. */
-enum { COLUMNS = 100, INDENT = 2, OUTPUT_BYTES = 8192 };
+enum { COLUMNS = 100, INDENT = 2, OUTPUT_BYTES = 8192, ATTEND_MS = 50 };
 
 void demo_exec(const char *const words[DEMO_ARGUMENTS_MAX]) {
     char *arguments[DEMO_ARGUMENTS_MAX + 2] = {strdup("credimus")};
@@ -33,26 +34,39 @@ static void demo_become_command(const struct demo *demo, int output, pid_t paren
     demo_exec(words);
 }
 
-/* Returns the command's exit status, or -1 if it has none. */
-static int demo_collect(const struct demo *demo, const char *const words[DEMO_ARGUMENTS_MAX],
-                        char ret_output[OUTPUT_BYTES]) {
+/* A command may wait minutes for silent members, and the terminal's Ctrl-C does not reach it. So this attends meanwhile. */
+static int demo_read_output(struct demo *demo, int from, char ret_output[OUTPUT_BYTES]) {
+    int code = COMMAND_DONE;
+    size_t bytes = 0;
+    for (; code == COMMAND_DONE; code = demo_attend(demo, 0)) {
+        if (poll(&(struct pollfd){.fd = from, .events = POLLIN}, 1, ATTEND_MS) <= 0) continue;
+        const ssize_t got = read(from, ret_output + bytes, OUTPUT_BYTES - 1 - bytes);
+        if (got <= 0) break;
+        bytes += (size_t)got;
+    }
+    ret_output[bytes] = '\0';
+    return code;
+}
+
+/* The status is the command's exit status, or -1 if it has none. */
+static int demo_collect(struct demo *demo, const char *const words[DEMO_ARGUMENTS_MAX], char ret_output[OUTPUT_BYTES],
+                        int *ret_status) {
     int ends[2];
     int how = 0;
-    size_t bytes = 0;
     pid_t parent = getpid();
-    bool has_pipe = pipe2(ends, O_CLOEXEC) == 0;
-    pid_t process = has_pipe ? fork() : -1;
+    if (pipe2(ends, O_CLOEXEC) != 0) return demo_fail(demo, "cannot make a pipe: %s", strerror(errno));
+    pid_t process = fork();
     if (process == 0) {
         demo_become_command(demo, ends[1], parent, words);
         _exit(127);
     }
-    if (process < 0) bytes = (size_t)snprintf(ret_output, OUTPUT_BYTES, "cannot start it: %s", strerror(errno));
-    if (!has_pipe) return -1;
+    int code = process < 0 ? demo_fail(demo, "cannot start a process: %s", strerror(errno)) : COMMAND_DONE;
     (void)close(ends[1]);
-    for (ssize_t got; (got = read(ends[0], ret_output + bytes, OUTPUT_BYTES - 1 - bytes)) > 0;) bytes += (size_t)got;
-    ret_output[bytes] = '\0';
+    if (code == COMMAND_DONE) code = demo_read_output(demo, ends[0], ret_output);
     (void)close(ends[0]);
-    return process > 0 && waitpid(process, &how, 0) == process && WIFEXITED(how) ? WEXITSTATUS(how) : -1;
+    if (process > 0 && code != COMMAND_DONE) (void)kill(process, SIGKILL);
+    *ret_status = process > 0 && waitpid(process, &how, 0) == process && WIFEXITED(how) ? WEXITSTATUS(how) : -1;
+    return code;
 }
 
 static void demo_print_output(const char *output) {
@@ -72,14 +86,16 @@ void demo_print_command(const struct demo *demo, const char *const words[DEMO_AR
 }
 
 static int demo_execute(struct demo *demo, bool is_shown, int expected, const char *const words[DEMO_ARGUMENTS_MAX]) {
-    char output[OUTPUT_BYTES];
-    int status = demo_collect(demo, words, output);
+    char output[OUTPUT_BYTES] = "";
+    int status = -1;
+    int code = demo_collect(demo, words, output, &status);
+    if (code != COMMAND_DONE) return code;
     if (is_shown || status != expected) {
         demo_print_command(demo, words);
         demo_print_output(output);
     }
     /* A member that has ended is the better explanation. */
-    int code = demo_attend(demo, 0);
+    code = demo_attend(demo, 0);
     if (code != COMMAND_DONE || status == expected) return code;
     return demo_fail(demo, "`credimus %s` exited with status %d instead of %d", words[0], status, expected);
 }
