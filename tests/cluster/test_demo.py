@@ -112,7 +112,7 @@ def check_short_story():
     said = Demo().end(0)
     check_size(said)
     check_said(said, "1. Eight members label 600", "OK the table of spot check 1", "At most 1 in 20 of the unchecked cases", "2 of 8 members lie",
-               "0 % of 200 m1 0.", "0 % of 200 m2", "they give the same sample and table here", "the signed table", "averaging the eight scores",
+               "0 % of 200 m1 0.", "0 % of 200 m2", "they give the same sample and table here", "an average over all draws", "the signed table", "averaging the eight scores",
                "REFUSED forged-digits.cert: its rows are not",
                "tails | heads", f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads",
                "1 question in 99 gets a wrong verdict, even if 2 of 8",
@@ -240,6 +240,7 @@ def check_web():
     refused("--base-port", str(port), expect=1, words="are in use")
     with urllib.request.urlopen(address, timeout=WATCHDOG_S) as page:
         assert page.status == 200 and b"<html" in page.read()
+    assert "/list.cert --genesis" in demo.said, "the short story leaves the list's certificate too"
     try_commands(demo.said)
     demo.pause_two()
     demo.process.send_signal(signal.SIGINT)

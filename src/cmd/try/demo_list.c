@@ -75,6 +75,21 @@ static int list_import_all(struct demo *demo) {
     return code;
 }
 
+static bool list_is_certified(struct demo *demo) {
+    json_t *status = demo_status(demo, LIST_READER);
+    bool is_certified = status != NULL && reply_whole(status, "final_height") == reply_whole(status, "height");
+    json_decref(status);
+    return is_certified;
+}
+
+/* Saves the list's certificate. Release the reply with reply_free, whatever this returns. */
+static int list_fetch(struct demo *demo, struct reply *reply) {
+    int code = demo_wait(demo, "the list is certified", list_is_certified);
+    if (code == COMMAND_DONE)
+        code = demo_call(demo, LIST_READER, "/v1/topics/" TOPIC_THREATS "/certificate", NULL, reply);
+    return code == COMMAND_DONE ? demo_write_file(demo, DEMO_LIST, slice_of(reply->text, reply->bytes)) : code;
+}
+
 static int list_frame(struct demo *demo, const char *member) {
     return demo_run_unseen(demo, COMMAND_DONE, DEMO_WORDS("import", member, LIST_LIES, "--source", "daily"));
 }
@@ -87,7 +102,11 @@ int demo_tell_lists(struct demo *demo) {
     if (code == COMMAND_DONE) code = list_frame(demo, "m1");
     if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){DEMO_SCANNER, 3, 0, true});
     if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){DEMO_FRAMED, 2, 0, false});
-    return code == COMMAND_DONE ? list_print_entry(demo, (struct demo_entry){LIST_DOUBTED, 1, 0, false}) : code;
+    if (code == COMMAND_DONE) code = list_print_entry(demo, (struct demo_entry){LIST_DOUBTED, 1, 0, false});
+    struct reply reply = {0};
+    if (code == COMMAND_DONE) code = list_fetch(demo, &reply);
+    reply_free(&reply);
+    return code;
 }
 
 static int list_shield(struct demo *demo, const char *member) {
@@ -114,13 +133,6 @@ int demo_tell_liars(struct demo *demo) {
     return COMMAND_DONE;
 }
 
-static bool list_is_certified(struct demo *demo) {
-    json_t *status = demo_status(demo, LIST_READER);
-    bool is_certified = status != NULL && reply_whole(status, "final_height") == reply_whole(status, "height");
-    json_decref(status);
-    return is_certified;
-}
-
 /* Takes the line with LIST_SHIELDED out of the certificate. */
 static int list_write_shortened(struct demo *demo, struct reply *reply) {
     char *start = strstr(reply->text, LIST_SHIELDED "\t");
@@ -132,24 +144,15 @@ static int list_write_shortened(struct demo *demo, struct reply *reply) {
     return demo_write_file(demo, LIST_SHORTENED, slice_of_text(reply->text));
 }
 
-static int list_fetch(struct demo *demo) {
-    struct reply reply;
-    int code = demo_wait(demo, "the list is certified", list_is_certified);
-    if (code == COMMAND_DONE)
-        code = demo_call(demo, LIST_READER, "/v1/topics/" TOPIC_THREATS "/certificate", NULL, &reply);
-    if (code != COMMAND_DONE) return code;
-    code = demo_write_file(demo, DEMO_LIST, slice_of(reply.text, reply.bytes));
-    if (code == COMMAND_DONE) code = list_write_shortened(demo, &reply);
-    reply_free(&reply);
-    return code;
-}
-
 static int list_verify(struct demo *demo, const char *file, int expected) {
     return demo_run(demo, expected, DEMO_WORDS("verify", file, "--genesis", GENESIS_FILE, "--format", "list"));
 }
 
 int demo_tell_forgery(struct demo *demo) {
-    int code = list_fetch(demo);
+    struct reply reply = {0};
+    int code = list_fetch(demo, &reply);
+    if (code == COMMAND_DONE) code = list_write_shortened(demo, &reply);
+    reply_free(&reply);
     if (code != COMMAND_DONE) return code;
     demo_say("The members sign the whole list. Checking it takes only their public keys, in " GENESIS_FILE ".");
     code = list_verify(demo, DEMO_LIST, COMMAND_DONE);

@@ -71,9 +71,10 @@ static int models_import(struct demo *demo, const struct demo_digit *digits, uin
 }
 
 int demo_tell_ballots(struct demo *demo) {
-    demo_say("Each member is a process with its own key. Six have honest classifiers, of four kinds. "
-             "m0 and m1 always claim to be certain of the most tempting wrong digit. "
-             "The group agrees on an error rate of 1 in 20, and each member submits its model's probabilities:");
+    demo_say(
+        "Each member is a process with its own key. Six have honest classifiers, of four kinds. "
+        "m0 and m1 always claim to be certain of the most tempting wrong digit. "
+        "The group agrees on an error rate of 1 in 20, and each member submits its model's probabilities, as m7 does here:");
     struct demo_digit *digits = digits_load();
     struct text truth = {0};
     digits_put_truth(&truth, digits);
@@ -99,14 +100,14 @@ static int models_explain_weights(struct demo *demo) {
     json_decref(check);
     if (all <= 0 || liars > DEMO_LIARS * MODELS_LIAR_WEIGHT_MAX)
         return demo_fail(demo, "the liars should have lost weight, but have %.2f of %.2f", liars, all);
-    demo_say("The liars are a quarter of the members, but their votes get %.0f %% of the weight.", 100 * liars / all);
+    demo_say("All signatures count alike, but in the verdicts the two liars have %.0f %% of the models' weight.",
+             100 * liars / all);
     return COMMAND_DONE;
 }
 
 int demo_tell_spot_check(struct demo *demo) {
-    demo_say("Nobody can choose the sample. A person at " MODELS_CHECKER
-             " would label it; here a file has the answers. "
-             "Half of it weighs the models, and the other half shows how sure they must be for a verdict.");
+    demo_say("No member can choose the sample. A person at " MODELS_CHECKER " would label it; here a file does. "
+             "Half of the sample weighs the models, and the other half shows how sure they must be for a verdict.");
     const char *const check[DEMO_ARGUMENTS_MAX] = {"spot-check", MODELS_CHECKER, "--topic",   DEMO_JURY,
                                                    "--draw",     "200",          "--answers", MODELS_TRUTH,
                                                    "-o",         MODELS_TABLE};
@@ -169,7 +170,8 @@ int demo_tell_errors(struct demo *demo) {
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
     size_t bytes;
-    demo_say("The demo knows the true digits of the 400 unchecked cases too. The figures vary with the draw.");
+    demo_say("The demo knows the true digits of the 400 unchecked cases too. The figures vary with the draw. "
+             "The promised 5 %% is an average over all draws, so a single table can exceed it.");
     char *table = calloc(1, MODELS_TABLE_BYTES);
     CHECK(table != NULL);
     MUST(config_path(demo->directory, MODELS_TABLE, path, sizeof path));
@@ -191,8 +193,8 @@ static int models_forge(struct demo *demo, struct reply *certificate) {
     const uint32_t real = (uint32_t)(*at - '0'), forged = (real + 1) % DIGITS_CLASSES;
     if (real >= DIGITS_CLASSES) return demo_fail(demo, "a row of the certificate should have a digit, but has none");
     *at = (char)('0' + forged);
-    demo_say("The liars pass on a copy of the table in which one %s has become %s.", digits_names[real],
-             digits_names[forged]);
+    demo_say("The liars pass on a copy of the table in which they have changed a label from %s to %s.",
+             digits_names[real], digits_names[forged]);
     return demo_write_file(demo, MODELS_FORGED, slice_of(certificate->text, certificate->bytes));
 }
 

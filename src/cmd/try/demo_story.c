@@ -37,9 +37,9 @@ static void story_print_commands(const struct demo *demo) {
                  directory, DEMO_DIGITS, directory, GENESIS_FILE);
     (void)printf("    %s spot-check %s/%s --genesis %s/%s --report %s/report.html -o %s/labels.csv\n", us, directory,
                  DEMO_DIGITS, directory, GENESIS_FILE, directory, directory);
+    (void)printf("    %s verify %s/%s --genesis %s/%s --format nft\n", us, directory, DEMO_LIST, directory,
+                 GENESIS_FILE);
     if (demo->is_whole) {
-        (void)printf("    %s verify %s/%s --genesis %s/%s --format nft\n", us, directory, DEMO_LIST, directory,
-                     GENESIS_FILE);
         (void)printf("    %s verify %s/%s --genesis %s/%s\n", us, directory, DEMO_VERDICT, directory, GENESIS_FILE);
         (void)printf("    %s proof verify %s/%s --genesis %s/%s\n", us, directory, DEMO_PROOF, directory,
                      GENESIS_FILE);
