@@ -63,7 +63,7 @@ class InAGroup(Batch):
 
         jury.judge(self.chance, 40, [1] * 4)
         jury.draw(20)
-        self.assertIn("Spot check 2 is open", self.call("--sample s.csv"))
+        self.assertIn("Spot check 2 has been opened since", self.call("--sample s.csv"))
 
         self.files = [str(jury.save(jury.checker)), "--genesis", f"{jury.checker.directory}/genesis.json"]
         self.refuses("", "--ballots")

@@ -173,8 +173,9 @@ static void spot_group_remark(struct spot_texts *remarks, const struct group_che
         spot_texts_add(
             remarks, json_sprintf("This is not the latest: spot check %" PRIu64 " has ended since.", history->ended));
     if (history->opened > history->ended)
-        spot_texts_add(remarks,
-                       json_sprintf("Spot check %" PRIu64 " is open, with a sample of its own.", history->opened));
+        spot_texts_add(
+            remarks,
+            json_sprintf("Spot check %" PRIu64 " has been opened since, with a sample of its own.", history->opened));
 }
 
 enum status spot_group_decide(struct spot_job *job) {

@@ -65,10 +65,9 @@ static void spot_view_promise(FILE *out, const json_t *report) {
         (void)fprintf(out, "in %lld of 100 draws.\n", reply_whole(report, "confidence"));
     else
         (void)fputs("on average.\n", out);
-    (void)fprintf(out, "In this table, at most %lld do (%.1f %% of them), with %lld %% confidence.\n",
-                  reply_whole(limit, "wrong"),
-                  ceil(spot_view_percent(10 * reply_whole(limit, "wrong"), unchecked)) / 10,
-                  reply_whole(limit, "confidence"));
+    (void)fprintf(
+        out, "In this table, at most %lld do (%.1f %%), with %lld %% confidence.\n", reply_whole(limit, "wrong"),
+        ceil(spot_view_percent(10 * reply_whole(limit, "wrong"), unchecked)) / 10, reply_whole(limit, "confidence"));
     if (json_object_get(report, "spot_check") == NULL)
         (void)fputs("Both hold whatever the members voted, if you drew once and answered rightly.\n", out);
     if (reply_whole(half, "decided") > 0)
