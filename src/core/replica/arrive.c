@@ -9,8 +9,10 @@
 #include "replica/state.h"
 #include "verifier/verify.h"
 
-/* Up to this many heights, history is as quick to fetch. */
+/* Up to this many heights, history is as quick to fetch. But peers may have pruned even those, and a group that needs this
+ * member's vote would never widen the gap. */
 enum { HISTORY_HEIGHTS = RANGE_BLOCKS_MAX };
+#define HISTORY_PATIENCE_US UINT64_C(60000000)
 /* A newcomer fetches history once this many peers have no snapshot. */
 enum { NEWCOMER_ASKS = 3 };
 #define ASK_AGAIN_US UINT64_C(2000000)
@@ -85,12 +87,18 @@ void replica_need_snapshot(struct replica *r) {
     r->arriving.is_needed = true;
 }
 
+static bool arrive_is_ahead(const struct replica *r, uint32_t member, uint64_t heights) {
+    const struct replica_peer *peer = &r->known[member];
+    return member != r->self && peer->link_up && peer->height > machine_height(r->machine) + heights;
+}
+
 /* Whether the peer supports snapshots and may have a useful one. */
 static bool is_worth_asking(const struct replica *r, uint32_t member) {
-    const struct replica_peer *peer = &r->known[member];
-    bool knows = r->roster.rules >= 2 || peer->rules >= 2;
-    return member != r->self && peer->link_up && knows && !member_set_has(&r->arriving.passed, member) &&
-           peer->height > machine_height(r->machine) + (r->arriving.is_needed ? 0 : HISTORY_HEIGHTS);
+    const struct arriving *a = &r->arriving;
+    bool knows = r->roster.rules >= 2 || r->known[member].rules >= 2;
+    bool lacks_history = a->is_needed || (a->behind_us != 0 && r->now.mono_us >= a->behind_us + HISTORY_PATIENCE_US);
+    return knows && !member_set_has(&a->passed, member) &&
+           arrive_is_ahead(r, member, lacks_history ? 0 : HISTORY_HEIGHTS);
 }
 
 /* Round robin; r->members if there is none. */
@@ -112,6 +120,10 @@ bool replica_awaits_snapshot(const struct replica *r) {
 static bool is_stuck(struct replica *r) {
     struct arriving *a = &r->arriving;
     uint64_t height = agreement_final_height(r->agreement) + machine_height(r->machine);
+    bool is_behind = false;
+    for (uint32_t m = 0; m < r->members && !is_behind; m++) is_behind = arrive_is_ahead(r, m, 0);
+    if (!is_behind || a->stuck_height != height) a->behind_us = 0;
+    if (is_behind && a->behind_us == 0) a->behind_us = r->now.mono_us;
     if (a->stuck_us == 0 || a->stuck_height != height) {
         a->stuck_us = r->now.mono_us;
         a->stuck_height = height;

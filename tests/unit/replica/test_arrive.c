@@ -183,6 +183,25 @@ static void one_stops_then_another_one_goes_on(void **state) {
     }
 }
 
+static bool without_history(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    (void)context;
+    (void)from;
+    return to != NEWCOMER || frame->type == FRAME_HELLO || frame->type == FRAME_HEARTBEAT ||
+           frame->type == FRAME_SNAPSHOT;
+}
+
+static void short_history_that_nobody_serves_then_a_snapshot_after_a_minute(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_with_history(HEIGHTS / 2);
+    cluster->carries = without_history;
+    start_newcomer(cluster);
+    cluster_run(cluster, 55 * SECONDS);
+    assert_int_equal(cluster->frames[FRAME_FETCH_SNAPSHOT], 0);
+    cluster_run(cluster, 20 * SECONDS);
+    expect_arrived(cluster);
+    arrive_test_finish(cluster);
+}
+
 static void no_room_then_the_history(void **state) {
     (void)state;
     struct test_cluster *cluster = cluster_with_history(HEIGHTS);
@@ -200,6 +219,7 @@ int main(void) {
         cmocka_unit_test(short_history_or_no_snapshot_then_the_history_at_once),
         cmocka_unit_test(one_lies_then_another_one_is_believed),
         cmocka_unit_test(one_stops_then_another_one_goes_on),
+        cmocka_unit_test(short_history_that_nobody_serves_then_a_snapshot_after_a_minute),
         cmocka_unit_test(no_room_then_the_history),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
