@@ -166,6 +166,9 @@ static void arrive_begin(struct replica *r) {
 void replica_arrive_tick(struct replica *r) {
     struct arriving *a = &r->arriving;
     if (r->ports.arrives == NULL || a->is_here) return;
+    /* A member that was paused has not tried to fetch the history. */
+    if (r->now.mono_us >= a->ticked_us + STUCK_US) a->behind_us = 0;
+    a->ticked_us = r->now.mono_us;
     if (a->begun_us != 0 && r->now.mono_us >= a->begun_us + PATIENCE_US) pass_on(r);
     if (a->begun_us != 0) {
         if (r->now.mono_us >= a->asked_us + ASK_AGAIN_US) arrive_request_next(r);
@@ -248,6 +251,10 @@ static enum status arrive_finish(struct replica *r) {
 
 static enum status arrive_on_bytes(struct replica *r, struct slice bytes) {
     struct arriving *a = &r->arriving;
+    if (a->record.height <= machine_height(r->machine)) { /* the history came first */
+        pass_on(r);
+        return STATUS_STALE;
+    }
     uint64_t left = a->record.bytes - a->hasher.bytes;
     bool fits = bytes.bytes <= left && (bytes.bytes == left || bytes.bytes % SNAPSHOT_CHUNK_BYTES == 0);
     if (bytes.bytes == 0 || !fits) {

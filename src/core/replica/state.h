@@ -44,6 +44,7 @@ struct arriving {
     uint64_t stuck_height; /* progress marker, and when it last changed */
     uint64_t stuck_us;
     uint64_t behind_us;            /* since when a peer has been ahead at this marker; 0: none is */
+    uint64_t ticked_us;            /* the last tick */
     struct record_snapshot record; /* being fetched; height 0: none */
     struct snapshot_hasher hasher; /* of the bytes so far */
     struct member_set givers;      /* who sent them */

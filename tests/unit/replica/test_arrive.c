@@ -202,6 +202,43 @@ static void short_history_that_nobody_serves_then_a_snapshot_after_a_minute(void
     arrive_test_finish(cluster);
 }
 
+static void paused_while_a_little_behind_then_the_history(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_with_history(HEIGHTS / 2);
+    cluster->carries = without_history;
+    start_newcomer(cluster);
+    cluster_run(cluster, SECONDS);
+    struct replica *paused = cluster->nodes[NEWCOMER].replica;
+    cluster->nodes[NEWCOMER].replica = NULL;
+    cluster_run(cluster, 70 * SECONDS);
+    cluster->nodes[NEWCOMER].replica = paused;
+    cluster->carries = NULL;
+    cluster_settle(cluster, 30 * SECONDS);
+    assert_int_equal(cluster->frames[FRAME_FETCH_SNAPSHOT], 0);
+    arrive_test_finish(cluster);
+}
+
+/* The history only once a snapshot has begun to arrive, and none of its bytes. */
+static bool with_late_history(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    if (frame->type == FRAME_SNAPSHOT) return frame->snapshot.height == 0;
+    return arrived.begun > 0 || without_history(context, from, to, frame);
+}
+
+static void history_overtakes_the_snapshot_then_no_step_back(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_with_history(HEIGHTS / 2);
+    cluster->config.wants_history = true;
+    cluster->carries = with_late_history;
+    start_newcomer(cluster);
+    for (int i = 0; i < 800 && cluster_height(cluster, NEWCOMER) < INTERVAL; i++) cluster_run(cluster, SECONDS / 10);
+    assert_int_equal(arrived.begun, 1);
+    assert_in_range(arrived.record.height, 1, cluster_height(cluster, NEWCOMER));
+    cluster->carries = NULL;
+    cluster_run(cluster, 20 * SECONDS);
+    assert_int_equal(cluster->nodes[NEWCOMER].events[EVENT_SNAPSHOT], 0);
+    arrive_test_finish(cluster);
+}
+
 static void no_room_then_the_history(void **state) {
     (void)state;
     struct test_cluster *cluster = cluster_with_history(HEIGHTS);
@@ -220,6 +257,8 @@ int main(void) {
         cmocka_unit_test(one_lies_then_another_one_is_believed),
         cmocka_unit_test(one_stops_then_another_one_goes_on),
         cmocka_unit_test(short_history_that_nobody_serves_then_a_snapshot_after_a_minute),
+        cmocka_unit_test(paused_while_a_little_behind_then_the_history),
+        cmocka_unit_test(history_overtakes_the_snapshot_then_no_step_back),
         cmocka_unit_test(no_room_then_the_history),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
