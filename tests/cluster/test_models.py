@@ -461,6 +461,11 @@ def doubts_are_named(group: Cluster) -> None:
     run("vote", member, "x", "fraud", "--topic", "brief", expect=1, says="--known")
     for typed in "fraud", "fraud=0.9", "fraud=0.99", "fraud=0.5,fraud=0.5", "cat=1", "fraud=nan", "fraud=2,legit=-1":
         run("vote", member, "x", typed, "--topic", "brief", "--known", "m0.csv", expect=2, says="add up to 1")
+    rows = ([k, CLASSES[k % 3], CLASSES[k % 3 * (k > 9)], "reject" if k == 5 else "accept"] for k in range(200))
+    doubtful = "--topic", "brief", "--known", write("old.csv", ["id", "vote", "truth", "answer"], rows)
+    warning = 'warning: old.csv: the column "answer" rejects some rows'
+    for command in ("import", member, "today.csv", "--dry-run"), ("vote", member, "x", "fraud"):
+        assert sum(note.startswith(warning) for note in notes(*command, *doubtful)) == 1, command
 
 
 def a_long_file_goes_in_pieces(group: Cluster) -> None:

@@ -1,10 +1,12 @@
 /* credimus vote: this member's one vote on a subject of a jury. */
 #include <stdlib.h>
 
+#include "base/check.h"
 #include "cmd/client/evidence.h"
 #include "cmd/confined/broker.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
+#include "cmd/import/layout_options.h"
 #include "import/jury/own_model.h"
 #include "text/fields.h"
 
@@ -44,6 +46,8 @@ static int vote_measure(const struct invocation *invocation) {
     int code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
     if (code == COMMAND_DONE) code = engine_connect(&run);
     if (code != COMMAND_DONE) return code;
+    code = layout_options_begin(&run);
+    CHECK(code == COMMAND_DONE); /* only the options for layouts can be wrong, and this command has none */
     enum status status = importer_find_rounds(&run.importer, option_text(invocation, OPTION_TOPIC, ""), &topic);
     if (status == STATUS_OK) status = own_model_open(&run.importer, topic, files, &model);
     if (status == STATUS_OK) status = own_model_vote(model, invocation->arguments[2], &ballot);
@@ -54,6 +58,7 @@ static int vote_measure(const struct invocation *invocation) {
     own_model_close(model);
     json_decref(topic);
     client_close(run.importer.client);
+    layout_options_end(&run);
     return engine_exit(&run, status);
 }
 
