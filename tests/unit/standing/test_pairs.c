@@ -307,23 +307,33 @@ static void pair_that_seldom_meets_then_judged_by_the_meetings(void **state) {
     free(crowd);
 }
 
+/* Whether any of the liars is flagged. Nobody else may be. */
+static bool pairs_test_finds_faint(struct test_crowd *crowd, uint32_t liars) {
+    struct pairs pairs;
+    void *memory = pairs_test_fresh(&pairs, 48, ONE / 16);
+    pairs_test_run(crowd, &pairs, liars, 30, 896, PAIRS_SPREAD);
+    bool is_found = false;
+    for (uint32_t i = 0; i < liars; i++) is_found = is_found || pairs_ratio(&pairs, i, false) >= ONE;
+    for (uint32_t i = liars; i < 48; i++) {
+        assert_true(pairs_ratio(&pairs, i, false) < ONE);
+        assert_int_equal(pairs_cluster(&pairs, i), i);
+    }
+    free(memory);
+    return is_found;
+}
+
+/* Chance hides such a coalition in about 3 runs of 100, and shows a lone pair in about 4. Hence the test counts runs. */
 static void coalition_of_faint_pairs_then_found_by_the_star(void **state) {
     (void)state;
+    enum { RUNS = 9 };
     struct test_crowd *crowd = crowd_new(48, 2, SPREAD, 16);
-    for (uint32_t liars = 2; liars <= 16; liars += 14) {
-        struct pairs pairs;
-        void *memory = pairs_test_fresh(&pairs, 48, ONE / 16);
-        pairs_test_run(crowd, &pairs, liars, 30, 896, PAIRS_SPREAD);
-        uint32_t flagged = 0;
-        for (uint32_t i = 0; i < 48; i++) {
-            if (i < liars) flagged += pairs_ratio(&pairs, i, false) >= ONE;
-            if (i >= liars) assert_true(pairs_ratio(&pairs, i, false) < ONE);
-            if (i >= liars) assert_int_equal(pairs_cluster(&pairs, i), i);
-        }
-        if (liars == 2) assert_int_equal(flagged, 0);
-        if (liars == 16) assert_true(flagged > 0);
-        free(memory);
+    uint32_t pairs = 0, coalitions = 0;
+    for (uint32_t run = 0; run < RUNS; run++) {
+        pairs += pairs_test_finds_faint(crowd, 2);
+        coalitions += pairs_test_finds_faint(crowd, 16);
     }
+    assert_in_range(pairs, 0, RUNS / 2);
+    assert_in_range(coalitions, RUNS / 2 + 1, RUNS);
     free(crowd);
 }
 
