@@ -118,6 +118,7 @@ struct standing_test_run {
     uint64_t height;
     uint32_t alarms;
     uint32_t honest_alarms;
+    bool is_raised[MEMBERS_MAX][DETECTORS]; /* it has sounded, and its ratio has not been below half since */
 };
 
 static struct standing_test_run run_of(uint32_t members, uint64_t seed) {
@@ -163,8 +164,14 @@ static void run_panel(struct standing_test_run *run, uint32_t liars, int64_t bia
     struct standing_alarm alarm;
     while (standing_take_alarm(run->standing, &alarm)) {
         assert_true(alarm.ratio >= ONE && alarm.ratio <= ONE + ONE / 4);
+        assert_false(run->is_raised[alarm.member][alarm.detector]);
+        run->is_raised[alarm.member][alarm.detector] = true;
         run->alarms++;
         run->honest_alarms += alarm.member >= liars;
+    }
+    for (uint32_t i = 0; i < run->crowd->members; i++) {
+        const struct standing_member its = member_of(run->standing, i);
+        for (uint32_t d = 0; d < DETECTORS; d++) run->is_raised[i][d] &= its.ratios[d] >= ONE / 2;
     }
 }
 
@@ -334,9 +341,9 @@ static void alarm_then_once_until_it_fell_below_half(void **state) {
     (void)state;
     struct standing_test_run run = run_of(16, 4);
     for (uint32_t round = 1; round <= 2; round++) {
+        const uint32_t before = run.alarms;
         while (!member_of(run.standing, 0).alarmed) run_panel(&run, 1, 2 * SPREAD);
-        uint32_t alarms = run.alarms;
-        assert_true(alarms >= 1);
+        assert_true(run.alarms > before);
         for (uint32_t panel = 0; panel < 100; panel++) run_panel(&run, 1, 2 * SPREAD);
         uint32_t largest = 0;
         for (uint32_t panel = 0; panel < 3000; panel++) run_panel(&run, 0, 0);
@@ -344,10 +351,7 @@ static void alarm_then_once_until_it_fell_below_half(void **state) {
         for (uint32_t d = 0; d < DETECTORS; d++) largest = its.ratios[d] > largest ? its.ratios[d] : largest;
         assert_true(largest < ONE / 2);
         assert_false(its.alarmed);
-        /* Drift and sign may both have seen it, each once a round. */
-        assert_true(run.alarms <= 2 * round);
     }
-    assert_true(run.alarms >= 2);
     run_end(&run);
 }
 
