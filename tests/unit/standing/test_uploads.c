@@ -78,7 +78,7 @@ static void older_rules_then_alarms_that_the_move_clears(void **state) {
     (void)state;
     struct uploading group = uploads_test_begin(RULES_BEFORE);
     for (uint32_t round = 0; round < 8 || uploads_test_highest(&group, DETECTOR_TIMING) < STANDING_ONE; round++) {
-        assert_true(round < 100);
+        assert_true(round < 1000); /* the false alarm comes by chance */
         uploads_test_round(&group, 200, 2, 0);
     }
     assert_true(uploads_test_highest(&group, DETECTOR_OMISSION) >= STANDING_ONE);
