@@ -46,7 +46,9 @@ def main() -> None:
         one_root(cluster)
         assert fifth.get("/v1/topics/threats")["subjects"] == 3000
         assert fifth.status()["kept_from"] > INTERVAL // 2
-        assert int(fifth.node.call("status")["sync_info"]["earliest_block_height"]) > INTERVAL
+        # Its node restarts when it reaches the block that admits it, and does not answer meanwhile.
+        cluster.wait_until(lambda: int(fifth.node.call("status")["sync_info"]["earliest_block_height"]) > INTERVAL,
+                           "its node begins at the snapshot")
         fifth.kill()
         fifth.start()
         first.node.stop()  # no block without the newcomer's vote
