@@ -21,18 +21,22 @@ PROSE_DETAILS = re.compile(
     r"|^reach: (only a domain|.* is a public suffix)|^unit: the question has none|^observed_at: this is in the future"
     r"|: a report can't outlast|^witnesses: the group has only"
     r"|^(odds|by_class): only a calibrated jury|: a calibrated jury has no |^give either after or since"
+    r"|^gap: only a jury with checkers|^checkers: (no member is called|such a jury needs one_in|name at least one)"
 )
-DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6, "relative_tolerance": 6}
+DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6, "relative_tolerance": 6, "gap": 6,
+            "time_limit": 6}
 
 
 def is_beyond_schema(item: dict, field: str) -> bool:
     """JSON Schema can't count decimals, scale a range by them, or give a range to a string."""
     value = item.get(field)
+    if field == "checkers" and isinstance(value, dict):
+        return is_beyond_schema(value, "time_limit")
     if field in DECIMALS and isinstance(value, float):
         return -Decimal(repr(value)).as_tuple().exponent > DECIMALS[field]
     if field in ("cap", "tolerance") and item.get("mode") == "number":
         return True
-    ranged = ("cap", "decide_at", "window", "lifetime", "observed_at", "for", "until")
+    ranged = ("cap", "decide_at", "window", "lifetime", "observed_at", "for", "until", "gap", "time_limit")
     return field in ranged and isinstance(value, str)
 
 
