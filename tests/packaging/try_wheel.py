@@ -23,6 +23,8 @@ WATCHDOG_S = 300
 UP = "credimus testnet up group"
 # A user waits for the group's last line.
 WAIT = " >up.log 2>&1 &\nuntil grep -qs running up.log || ! kill -0 $!; do sleep 0.1; done; cat up.log"
+# The draw is random, and a few samples show that the models mostly miss one digit.
+MISSED = re.compile(r"^<stdin>:\d+: UserWarning: The class .* is mostly missed: .*\n", re.MULTILINE)
 
 
 def run(*words: str) -> subprocess.CompletedProcess[str]:
@@ -45,7 +47,8 @@ class InNewFolder(unittest.TestCase):
         blocks.append(("kill $!; wait $!; echo $?", "0\n"))
         said, _ = pages.run([as_typed(block) for block, _ in blocks], ".", os.environ, WATCHDOG_S, subprocess.STDOUT)
         for (block, expected), printed in zip(blocks, said, strict=True):
-            self.assertTrue(pages.same(expected, pages.WAITING.sub("", printed)), f"{block}\nprinted\n{printed}")
+            steady = MISSED.sub("", pages.WAITING.sub("", printed))
+            self.assertTrue(pages.same(expected, steady), f"{block}\nprinted\n{printed}")
         for port in range(8100, 8104):
             self.assertRaises(ConnectionRefusedError, socket.create_connection, ("127.0.0.1", port))
 
