@@ -102,10 +102,13 @@ class Member:
         self.node = Node(cluster.binary, self.directory) if "cometbft" in self.config else None
 
     def configure(self, **changes):
-        """What config.json says from now on; the member reads it at its next start, or with SIGHUP."""
+        """What config.json says from now on; the member reads it at its next start, or with SIGHUP.
+        The file is replaced whole, since a CometBFT node may be restarting, and reads it then."""
         self.config.update(changes)
-        with open(os.path.join(self.directory, "config.json"), "w") as file:
+        path = os.path.join(self.directory, "config.json")
+        with open(shutil.copy(path, f"{path}.next"), "w") as file:
             json.dump(self.config, file, indent=2)
+        os.replace(file.name, path)
 
     def use_tls(self, *hosts: str) -> None:
         """From its next start on."""
