@@ -417,7 +417,7 @@ static enum status evidence_read_lines(struct evidence_file *file, char *text, s
 }
 
 static enum status evidence_read_text(struct evidence_file *file, char *text, size_t bytes, struct blame *ret_blame) {
-    struct sheet sheet;
+    struct sheet sheet = {0};
     struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame};
     bool is_numbered = scan_only(evidence_anchor(file->reading->guide), SCAN_DIGITS) ||
                        (layouts_are_pinned(file->reading->layouts) &&

@@ -150,8 +150,8 @@ static struct sheet_header sheet_find_header(const struct sheet *sheet, const ch
 
 /* If two columns are aliases of each other, the earlier alias wins. */
 static enum status take_header(struct sheet *sheet, const struct csv_record *record, struct blame *ret_blame) {
-    size_t ranks[SHEET_COLUMNS_MAX];
-    uint32_t places[SHEET_COLUMNS_MAX];
+    size_t ranks[SHEET_COLUMNS_MAX] = {0};
+    uint32_t places[SHEET_COLUMNS_MAX] = {0};
     sheet->width = record->count;
     sheet->line = record->line;
     for (uint32_t i = 0; i < record->count; i++) {
