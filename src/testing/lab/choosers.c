@@ -203,8 +203,20 @@ static void choosers_run(struct choosers_game *game, const struct choosers_scrip
     }
 }
 
+static struct attendance choosers_attendance(const struct choosers_game *game) {
+    return machine_docket(group_machine(game->group), slice_of_text(CHOOSERS_TOPIC))->attendance;
+}
+
+/* A run of cases with a quorum ends a shortfall, and an early jury seals those sooner. So one jury's shortfall may reach
+ * further back than the other's, and a member may lack in those further cases, but in no others. */
+static bool choosers_shortfalls_agree(uint64_t cases, uint64_t lacked, uint64_t other_cases, uint64_t other_lacked) {
+    return cases >= other_cases && lacked >= other_lacked && lacked - other_lacked <= cases - other_cases;
+}
+
 static const char *choosers_compare(struct choosers_game *patient, const struct choosers_game *early) {
     if (early->outcome.fault != NULL) return early->outcome.fault;
+    const struct attendance slow = choosers_attendance(patient), fast = choosers_attendance(early);
+    if (slow.inquorate != fast.inquorate) return "the early jury has another number of inquorate cases";
     for (uint32_t i = 0; i < CHOOSERS_CASES; i++) {
         if (early->read[i].outcome != patient->read[i].outcome || early->read[i].turn > patient->read[i].turn)
             return "the early jury has another outcome, or a later one";
@@ -215,6 +227,9 @@ static const char *choosers_compare(struct choosers_game *patient, const struct 
         const struct juror *hurried = machine_juror(group_machine(early->group), slice_of_text(CHOOSERS_TOPIC), m);
         /* A jury without any timing forgives no first miss. */
         if (patient->script->deadline == 0) waited.missed_us = num_min_u64(waited.missed_us, hurried->missed_us);
+        if (choosers_shortfalls_agree(slow.shortfall, waited.shortfall, fast.shortfall, hurried->shortfall) ||
+            choosers_shortfalls_agree(fast.shortfall, hurried->shortfall, slow.shortfall, waited.shortfall))
+            waited.shortfall = hurried->shortfall;
         if (memcmp(&waited, hurried, sizeof waited) != 0) return "a member has another record in the early jury";
     }
     return early->outcome.rows == patient->outcome.rows ? NULL : "the early jury has other rows";

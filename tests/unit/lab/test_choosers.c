@@ -34,10 +34,19 @@ static void the_reader_hears_of_every_case_and_an_early_jury_decides_the_same(vo
     }
 }
 
+/* In these games, a member's shortfall differs between the two juries. */
+static void an_early_jury_may_end_its_shortfall_at_another_case(void **state) {
+    const uint64_t games[] = {151, 231, 427};
+    (void)state;
+    for (size_t i = 0; i < sizeof games / sizeof *games; i++)
+        assert_null(choosers_play((struct choosers_plan){13, RULES_NEWEST, games[i]}).fault);
+}
+
 int main(int count, char **arguments) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(under_rules_9_liars_give_the_reader_a_table_of_wrong_verdicts),
         cmocka_unit_test(the_reader_hears_of_every_case_and_an_early_jury_decides_the_same),
+        cmocka_unit_test(an_early_jury_may_end_its_shortfall_at_another_case),
     };
     if (count > 1) choosers_seeds = strtoull(arguments[1], NULL, 10);
     return cmocka_run_group_tests(tests, NULL, NULL);
