@@ -162,7 +162,7 @@ static uint64_t caseload_owed_us(const struct case_file *file) {
                                 : num_min_u64(clock->begun_us, rounds_enough_us(file->machine, file->row, 1));
 }
 
-/* A case that was sealed early stays for its window, so that the members' records come out as if it had waited. Under new terms its
+/* A case that was sealed early stays for its window, so that it enters the members' records as if it had waited. Under new terms its
  * record would change, so then it leaves at once, and nobody has missed it. */
 static void caseload_settle_sealed(struct case_file *file, bool is_new, bool must_leave) {
     struct machine *machine = file->machine;

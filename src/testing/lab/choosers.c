@@ -8,6 +8,7 @@
 #include "base/rules.h"
 #include "belief/conformal_jury.h"
 #include "lab/group.h"
+#include "machine/attendance.h"
 #include "machine/jury_reads.h"
 #include "machine/topic_reads.h"
 #include "verifier/table.h"
@@ -217,6 +218,9 @@ static const char *choosers_compare(struct choosers_game *patient, const struct 
     if (early->outcome.fault != NULL) return early->outcome.fault;
     const struct attendance slow = choosers_attendance(patient), fast = choosers_attendance(early);
     if (slow.inquorate != fast.inquorate) return "the early jury has another number of inquorate cases";
+    const bool may_recover = patient->script->deadline > 0 && slow.inquorate + ATTENDANCE_RUN_MIN <= CHOOSERS_CASES;
+    patient->outcome.shortfalls_differ = slow.shortfall != fast.shortfall;
+    if (patient->outcome.shortfalls_differ && !may_recover) return "the early jury has another shortfall";
     for (uint32_t i = 0; i < CHOOSERS_CASES; i++) {
         if (early->read[i].outcome != patient->read[i].outcome || early->read[i].turn > patient->read[i].turn)
             return "the early jury has another outcome, or a later one";

@@ -6,6 +6,7 @@
 #ifndef LAB_CHOOSERS_H
 #define LAB_CHOOSERS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct choosers_plan {
@@ -18,6 +19,7 @@ struct choosers_outcome {
     const char *fault; /* the first promise that was broken, or NULL */
     uint32_t rows, wrong;
     uint32_t sooner; /* cases that the early jury sealed before the other */
+    bool shortfalls_differ;
 };
 
 struct choosers_outcome choosers_play(struct choosers_plan plan);

@@ -34,12 +34,14 @@ static void the_reader_hears_of_every_case_and_an_early_jury_decides_the_same(vo
     }
 }
 
-/* In these games, a member's shortfall differs between the two juries. */
 static void an_early_jury_may_end_its_shortfall_at_another_case(void **state) {
     const uint64_t games[] = {151, 231, 427};
     (void)state;
-    for (size_t i = 0; i < sizeof games / sizeof *games; i++)
-        assert_null(choosers_play((struct choosers_plan){13, RULES_NEWEST, games[i]}).fault);
+    for (size_t i = 0; i < sizeof games / sizeof *games; i++) {
+        const struct choosers_outcome outcome = choosers_play((struct choosers_plan){13, RULES_NEWEST, games[i]});
+        assert_null(outcome.fault);
+        assert_true(outcome.shortfalls_differ);
+    }
 }
 
 int main(int count, char **arguments) {
