@@ -7,7 +7,6 @@ user may do this where the system allows user namespaces; else it takes root.
 
 The program itself stands beside the bridge, and no rule ever applies to it: it talks to the API of every member, cut off or not."""
 import errno
-import json
 import os
 import shutil
 import signal
@@ -180,9 +179,7 @@ class NetCluster(Cluster):
         if delays:
             peers = [None if m < member.number else f"127.0.0.1:{PORT + 1 + m}" if m > member.number else peers[m] for m in self.network.members]
             member.config.update(dial_announced="none")
-        member.config.update(listen=f"{address(member.number)}:{PORT}", api=f"{address(member.number)}:{API_PORT}", peers=peers)
-        with open(os.path.join(member.directory, "config.json"), "w") as file:
-            json.dump(member.config, file)
+        member.configure(listen=f"{address(member.number)}:{PORT}", api=f"{address(member.number)}:{API_PORT}", peers=peers)
 
     def start_proxies(self):
         proxy = os.path.join(os.path.dirname(os.path.abspath(__file__)), "proxy.py")
