@@ -71,5 +71,5 @@ export function checkCard({ state, says, steps, bytes, result }, fileName, notes
       bytes && button('Download', () => download(fileName, bytes))),
     steps && folded('What was checked',
       html('ol', {}, steps.map((step) => html('li', { class: step.ok ? null : 'bad' }, !step.ok && 'Failed: ', theirs(sentence(step.says))))),
-      hint('To check it offline: ', html('code', {}, `credimus verify FILE --genesis trust.json${result?.check ? ` --topic ${result.check.topic} --spot-check` : ''}`))));
+      hint('To check it offline: ', html('code', {}, `credimus verify FILE --genesis trust.json${result?.check ? ` --topic ${result.check.topic} --spot-check` : ''}${result?.report ? ' --report' : ''}`))));
 }

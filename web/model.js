@@ -140,7 +140,7 @@ export const readEvidence = object({
   evidence: listOf(object({
     member: count, name: text, kind: oneOf('tell', 'retract'), observation: text, executed: isTrue, wall_us: number,
     llr: maybe(number), loglik: maybe(logs), value: maybe(decimal), vote: maybe(text), held: maybe(isTrue),
-    reach: maybe(oneOf('and-below', 'only-below')), until_us: maybe(number),
+    reach: maybe(oneOf('and-below', 'only-below')), until_us: maybe(number), proof: maybe(like(/^\/v1\/certificates\/[0-9a-f]{32}\/report\?[a-z\d=&]+$/)),
     attachment: maybe(object({ state: oneOf('kept', 'erased', 'missing'), bytes: maybe(count), url: like(/^\/v1\/contents\/[\d-]+$/) })),
   })),
   counted: maybe(perMember({ loglik: logs, told_us: maybe(count) })), next: maybe(text),

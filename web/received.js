@@ -9,6 +9,7 @@ import { certifiedCheck } from './findings.js';
 import { ageOf, figure, plural, sentence, timeOf } from './format.js';
 import { memory, want } from './group.js';
 import { cappedNote, doubtsOf, promiseNotes, promisingOf, totalsChart } from './promise.js';
+import { PROVEN_LIMIT, provenFacts } from './proven.js';
 import { outcomeOf, readAndCheck, signedCheck, trust } from './trust.js';
 import { LIST_BYTES_MAX, TOO_LARGE } from './verify.js';
 
@@ -44,7 +45,8 @@ const wordsOf = (belief) => ({
 });
 
 /** @param {any} result @returns {Record<string, Child>} */
-function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance, check }) {
+function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance, check, report }) {
+  if (report) return provenFacts(report);
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
   if (claim === 'list') return { Proves: 'A complete list', ...about };
   if (claim === 'table') return { Proves: 'A table of a jury’s cases', Topic: belief.topic };
@@ -89,7 +91,7 @@ function claimCard({ result, list }) {
   const asOfUs = Number(result.asOfUs);
   return card('claim', 'What it says', facts({ ...claimOf(result), 'As of': `${timeOf(asOfUs / 1000)}, ${ageOf(asOfUs)}` }),
     list && certifiedEntries(list), doubtsOf(result), result.belief && worthOf(result), result.check && certifiedCheck(result.check),
-    1000 * Date.now() - asOfUs > DAY_US && html('p', { class: 'notice warn' }, 'This is more than a day old. ',
+    result.report ? hint(PROVEN_LIMIT) : 1000 * Date.now() - asOfUs > DAY_US && html('p', { class: 'notice warn' }, 'This is more than a day old. ',
       result.table || result.check ? 'The jury may have sealed more cases since.' : 'The group may have changed its mind since.'),
     hint('Make sure that this is what you were told it is about.'));
 }

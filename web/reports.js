@@ -5,6 +5,7 @@ import { odds, plural, sentence, timeOf } from './format.js';
 import { group, nameOf, want } from './group.js';
 import { hasTotals, readEvidence, readWritten } from './model.js';
 import { post, readAll, readBytes } from './net.js';
+import { Proofs } from './proven.js';
 import { mayWrite } from './session.js';
 
 /** @import { Evidence, Question, Report } from './model.js' */
@@ -128,6 +129,7 @@ export class Reports {
   #problem = '';
   #refusal = '';
   #contents = new Contents();
+  #proofs = new Proofs();
   #rows = ROWS_FIRST;
   #pages = PAGES_FIRST;
 
@@ -209,7 +211,7 @@ export class Reports {
       const caveat = caveatOf(report);
       return [theirs(nameOf(report)), [claimOf(question, report, !question.list), REACHES[report.reach],
         report.until_us && `, until ${timeOf(report.until_us / 1000)}`, caveat && [' ', html('span', { class: 'chip warn' }, caveat)]],
-        [theirs(report.observation), this.#contents.of(report, row < ROWS_FIRST)],
+        [theirs(report.observation), this.#contents.of(report, row < ROWS_FIRST), this.#proofs.of(question.question, report)],
         [html('span', { class: 'when' }, timeOf(report.wall_us / 1000)),
           mayRetract(question, report, caveat) && html('p', {}, button('Retract', () => this.#retract(question, report)))]];
     }));

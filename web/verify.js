@@ -34,7 +34,7 @@ export const TOO_LARGE = 'a browser can check up to 256 MiB; use credimus verify
 export class Refusal extends Error {}
 
 /** It may well hold, but it takes a newer release or a later roster to tell. */
-class NotChecked extends Refusal {}
+export class NotChecked extends Refusal {}
 
 export function insist(condition, why) {
   if (!condition) throw new Refusal(why);
@@ -160,9 +160,9 @@ export const uint = upTo(UINT_MAX);
 export const uint32 = upTo(2n ** 32n - 1n);
 export const uint63 = upTo(INT_MAX);
 export const seconds = upTo(UINT_MAX / MILLION);
-const int = number(INT_MIN, INT_MAX);
+export const int = number(INT_MIN, INT_MAX);
 const share = upTo(FULL_WEIGHT);
-const bytesOf = (count) => (value, name) => {
+export const bytesOf = (count) => (value, name) => {
   insist(value instanceof Uint8Array && value.length === count, `${name} is not ${count} bytes`);
   return value;
 };
@@ -213,7 +213,7 @@ const BELIEF_PLAIN = {
   items: uint, flipMargin: upTo(256n), marginExact: upTo(1n), live: interval,
   safe: interval, threshold, height: uint, commitment: hash,
   opening: orNull(number(-1n, 63n)), family: orNull(shown(64)) };
-const amount = number(-VALUE_MAX, VALUE_MAX);
+export const amount = number(-VALUE_MAX, VALUE_MAX);
 /** A tuple whose last field is left out when it says nothing. */
 const ending = (fields, last) => (value, name) =>
   tuple(value?.length > Object.keys(fields).length ? { ...fields, ...last } : fields)(value, name);
@@ -318,7 +318,7 @@ const ROSTER_1 = {
 const ROSTER = (value, name) => // rules 1 are not written
   tuple(value?.length === 7 ? { ...ROSTER_1, rules: number(2n, 2n ** 32n - 1n) } : ROSTER_1)(value, name);
 
-const HANDOVER = tuple({
+export const HANDOVER = tuple({
   kind: only(21n),
   checkpoint: tuple({ height: uint, size: number(3n, UINT_MAX), root: hash, epoch: uint,
     numerator: uint32, denominator: uint32 }),
@@ -726,7 +726,7 @@ function readVersion(bytes) {
   const match = /^credimus\/certificate\/([1-9][0-9]*)\n/.exec(String.fromCharCode(...bytes.subarray(0, 64)));
   insist(match, 'the file is not a certificate');
   const version = decimalOf(match[1], 'the version');
-  if (version > 6n) throw new NotChecked('its format is newer than this page');
+  if (version > 7n) throw new NotChecked('its format is newer than this page');
   return version;
 }
 
@@ -759,6 +759,12 @@ function readClaim(lines, hasTopics, hasCovers) {
     questions: lines.optional('questions') };
 }
 
+/** @param {Lines} lines */
+const readReport = (lines) => ({
+  claim: 'report', item: lines.record('item'), itemIndex: lines.decimal('item-index'), itemProof: lines.all('item-proof', PROOF_HASHES_MAX, hash),
+  header: lines.record('header'), index: lines.decimal('index'), proof: lines.all('proof', PROOF_HASHES_MAX, hash),
+  rosterProof: lines.all('roster-proof', PROOF_HASHES_MAX, hash) });
+
 /** @type {(lines: Lines, file: any) => object} */
 function readTableLines(lines, { hasCases, claim, questions }) {
   insist(hasCases && claim === 'leaf' && questions === 0n, 'only a case in the log can end a table');
@@ -779,21 +785,21 @@ function readTail(lines, file, version) {
 
 function readFile(bytes) {
   const version = readVersion(bytes);
-  const [hasTopics, hasCovers] = [version >= 2n, version === 3n];
+  const [hasTopics, hasCovers, isReport] = [version >= 2n, version === 3n, version === 7n];
   insist(hasTopics || bytes.length <= CERTIFICATE_BYTES_MAX, 'the file is larger than 1 MiB');
   if (bytes.length > LIST_BYTES_MAX) throw new NotChecked(TOO_LARGE);
   const lines = new Lines(textOf(bytes, 'the file'));
   lines.take();
-  const file = { hasTopics, hasCovers, hasCases: version === 4n || version === 5n, ...readClaim(lines, hasTopics, hasCovers) };
+  const file = { hasTopics, hasCovers, hasCases: version === 4n || version === 5n, ...isReport ? readReport(lines) : readClaim(lines, hasTopics, hasCovers) };
   file.state = lines.record('state');
   file.stateIndex = lines.decimal('state-index');
   file.stateProof = lines.all('state-proof', PROOF_HASHES_MAX, hash);
   file.parameters = lines.record('parameters');
   file.members = lines.all('member', MEMBERS_MAX, (record) => record);
   insist(file.members.length > 0, 'there are no members');
-  file.firstEpoch = hasTopics ? lines.optional('first-epoch') : 0n;
+  file.firstEpoch = hasTopics && !isReport ? lines.optional('first-epoch') : 0n;
   file.handovers = lines.all('handover', hasTopics ? Infinity : HANDOVERS_MAX, (record) => record);
-  file.later = hasTopics ? lines.all('later', Infinity, (record) => record) : [];
+  file.later = hasTopics && !isReport ? lines.all('later', Infinity, (record) => record) : [];
   insist(file.later.every((record) => record.length <= LATER_LINE_BYTES_MAX), 'a later line is too long');
   readTail(lines, file, version);
   insist(lines.take() === '', 'there is no empty line before the note');
@@ -879,7 +885,7 @@ async function rosterFrom(record, before, isNext = true) {
   return rosterOf(epoch, height, inForce, places, Number(rules));
 }
 
-async function rosterAfter(handover, roster, chain) {
+export async function rosterAfter(handover, roster, chain) {
   const { checkpoint, peaks } = handover;
   checkThreshold(checkpoint, 'the threshold of a handover');
   insist(checkpoint.epoch === roster.epoch, `expected the handover of epoch ${roster.epoch}, found epoch ${checkpoint.epoch}`);
@@ -970,7 +976,7 @@ async function stepState(found) {
   const { file, checkpoint } = found;
   found.state = STATE(cborDecode(file.state), 'the state');
   insist(found.state.height === checkpoint.height, 'the state and the signed note have different heights');
-  insist(file.hasTopics === 'topics' in found.state, 'the version of the file is not that of its state');
+  insist(file.hasTopics === 'topics' in found.state || file.claim === 'report', 'the version of the file is not that of its state');
   insist(file.stateIndex + 1n === checkpoint.size, 'the state is not the last leaf of the log');
   await insistIncluded(file.state, file.stateIndex, checkpoint.size, file.stateProof, checkpoint.root, 'the state');
   return `the state of height ${checkpoint.height} is the last leaf of the signed log`;
@@ -1154,6 +1160,9 @@ const ofCases = (name) => async (found) => (found.file.hasCases ? (await import(
 /** @param {string} name */
 const ofChecks = (name) => async (found) => (await import('./checked.js'))[name](found);
 
+/** @param {string} name */
+const ofReports = (name) => async (found) => (await import('./logged.js'))[name](found);
+
 /** A step that names claims is only for those, and one that says null had nothing to check.
  *  @type {[string, (found: any) => string | Promise<string | null>, string[]?][]} */
 const STEPS = [
@@ -1165,12 +1174,14 @@ const STEPS = [
   ['version', stepVersion], ['table', ofCases('stepTable'), ['table']], ['count', ofCases('stepCount'), ['table']], ['ballots', ofCases('stepBallots'), ['table']],
   ['jurors', ofCases('stepJurors'), ['leaf']], ['late ballots', ofCases('stepLate'), ['table']],
   ['table', ofChecks('stepCheck'), ['spot_check']], ['ballots', ofChecks('stepBoxes'), ['spot_check']], ['history', ofChecks('stepHistory'), ['spot_check']],
+  ['batch', ofReports('stepBatch'), ['report']], ['report', ofReports('stepItem'), ['report']], ['author', ofReports('stepAuthor'), ['report']],
 ];
 
 /** The time up to which the claim is known to hold. An ended subject can come back under the same id. */
-function asOfUs({ state, belief, check }) {
+function asOfUs({ state, belief, check, report }) {
   if (check) return check.newestUs;
   const earlier = (one, other) => (other < one ? other : one);
+  if (report) return earlier(state.timeUs, report.wallUs);
   const measured = (timeUs) => earlier(timeUs, belief?.number?.observedUs);
   if (belief?.kind !== 12n) return measured(earlier(state.timeUs, state.settledUs));
   return measured(belief.topic && belief.standing ? belief.standing.sinceUs : state.timeUs);
@@ -1198,10 +1209,10 @@ export function smallGroup(members) {
 function resultOf(found) {
   const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null, entry = null, table = null } = found;
   return {
-    checkpoint, state, roster, needed, belief, members, topic, entries, entry, table, check: found.check ?? null,
+    checkpoint, state, roster, needed, belief, members, topic, entries, entry, table, check: found.check ?? null, report: found.report ?? null,
     assurance: assuranceOf(found),
     claim: belief && !table ? 'belief' : file.claim,
-    subject: table ? null : file.absent ?? belief?.subject ?? null,
+    subject: table ? null : file.absent ?? belief?.subject ?? found.report?.about?.subject ?? null,
     asOfUs: asOfUs(found),
     signers: [...signers].sort((a, b) => a - b).map((member) => roster.places[member].name),
     isVerdict: belief?.kind === 12n,
@@ -1209,7 +1220,9 @@ function resultOf(found) {
   };
 }
 
-const namesOf = ({ belief, topic, subject, check }) => ({ topic: topic?.name ?? (check ?? belief).topic, subject, question: belief && toHex(belief.question) });
+const namesOf = ({ belief, topic, subject, check, report }) => (report
+  ? { topic: report.about?.topic ?? null, subject, question: report.question, observation: report.observation, author: report.name }
+  : { topic: topic?.name ?? (check ?? belief).topic, subject, question: belief && toHex(belief.question) });
 const supportOf = ({ belief }) => (belief?.status === 1n ? Number(belief.support) : 0);
 
 /** Whether so many right verdicts, or more, come up at most one time in twenty at an accuracy of `p` millionths. It rounds as
@@ -1252,11 +1265,11 @@ export function posteriorOf(logOdds) {
 
 const verdictAccuracy = ({ belief }) => (belief?.status === 1n && belief.terms?.trackRecord ? accuracyOf(belief.terms.trackRecord) : 0);
 // What holds where a demand is silent. No subject is empty, so an absence needs one named.
-const PINS = { belief: {}, table: {}, spot_check: {}, list: { topic: 'threats' }, absence: { topic: 'threats', subject: '' } };
+const PINS = { belief: {}, table: {}, spot_check: {}, report: {}, list: { topic: 'threats' }, absence: { topic: 'threats', subject: '' } };
 
 /** Why a valid certificate is not the one that was asked for; null if it is. Anything but a belief passes only if it is named.
  *  @param {any} result
- *  @param {{claim?: string, topic?: string, subject?: string, question?: string, minSupport?: number, minAccuracy?: number, notBeforeUs?: number}} demand */
+ *  @param {{claim?: string, topic?: string, subject?: string, question?: string, observation?: string, author?: string, minSupport?: number, minAccuracy?: number, notBeforeUs?: number}} demand */
 export function shortfallOf(result, { claim = 'belief', minSupport = 0, minAccuracy = 0, notBeforeUs = 0, ...pins }) {
   if (result.claim !== claim || result.isCalibration) return 'for something else';
   for (const [what, name] of Object.entries(namesOf(result)))

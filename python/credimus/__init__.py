@@ -49,6 +49,7 @@ from ._evidence import Evidence
 from ._figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFigures
 from ._follow import Follower, Update, follow
 from ._library import version as _version
+from ._logged import Clock, LoggedReport, Tip, verify_report
 from ._member import Member
 from ._promise import Jury, Promise, Textbook, Total
 from ._rounds import Round
@@ -78,14 +79,14 @@ __all__ = [
     "Ack", "Amount", "Attachment", "BadAnswer", "Ballot", "Ballots", "Ban", "Belief", "Below", "Blocking", "Blocklist",
     "BlocklistEntry", "Calibration", "Case", "Caseload", "Cases", "Cast", "CertifiedEntry", "CertifiedJuror",
     "CertifiedList", "CertifiedTable", "CertifiedTerms", "CertifiedTopic", "Change", "CheckHistory", "CheckMember",
-    "CheckedTable", "Checkers", "ClassFigures", "Combined", "Cover", "CurvePoint", "Decision", "Decisions", "Doubt",
-    "DrawnCase", "Duration", "Error", "Estimate", "Event", "Events", "Evidence", "Figures", "Finding", "Follower",
-    "Found", "GroupCheck", "GroupChecks", "Immediate", "InvalidCertificate", "InvalidReceipt", "Jury", "Lead",
-    "LeftOut", "ListStanding", "Listing", "Member", "MemberFigures", "Move", "Moved", "Moves", "NotChecked", "Note",
-    "Number", "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Refusal", "Refused",
-    "Reported", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase", "SpotCheck", "SpotChecked",
-    "Standing", "State", "Status", "Terms", "Textbook", "ToReview", "Topic", "Total", "TrackRecord", "Trust",
-    "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed", "Written", "combine", "decide",
-    "decide_many", "follow", "verify", "verify_absence", "verify_blocklist", "verify_list", "verify_receipt",
-    "verify_spot_check", "verify_table",
+    "CheckedTable", "Checkers", "ClassFigures", "Clock", "Combined", "Cover", "CurvePoint", "Decision", "Decisions",
+    "Doubt", "DrawnCase", "Duration", "Error", "Estimate", "Event", "Events", "Evidence", "Figures", "Finding",
+    "Follower", "Found", "GroupCheck", "GroupChecks", "Immediate", "InvalidCertificate", "InvalidReceipt", "Jury",
+    "Lead", "LeftOut", "ListStanding", "Listing", "LoggedReport", "Member", "MemberFigures", "Move", "Moved", "Moves",
+    "NotChecked", "Note", "Number", "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading",
+    "Refusal", "Refused", "Reported", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase", "SpotCheck",
+    "SpotChecked", "Standing", "State", "Status", "Terms", "Textbook", "Tip", "ToReview", "Topic", "Total",
+    "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed",
+    "Written", "combine", "decide", "decide_many", "follow", "verify", "verify_absence", "verify_blocklist",
+    "verify_list", "verify_receipt", "verify_report", "verify_spot_check", "verify_table",
 ]  # fmt: skip

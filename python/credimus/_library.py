@@ -431,6 +431,28 @@ class SpotTable(Structure):
     ]  # fmt: skip
 
 
+class Tip(Structure):
+    """struct credimus_tip"""
+
+    _fields_ = [("member", c_uint32), ("seq", c_uint64), ("hash", c_uint8 * 32)]
+
+
+class Logged(Structure):
+    """struct credimus_logged"""
+
+    _fields_ = [
+        ("size", c_size_t),
+        *((name, c_uint64) for name in ("log_index", "height", "epoch")),
+        *((name, c_uint32) for name in ("item_index", "signers", "needed", "members", "author")),
+        ("name", c_char * 65), ("key", c_uint8 * 32), ("question", c_uint8 * 16), ("observation", c_char * 129),
+        ("topic", c_char * 33), ("subject", c_char * 401), ("loglik", c_int64 * HYPOTHESES_MAX),
+        ("loglik_count", c_uint32), ("value", c_int64), ("odds", c_uint32), ("has_content", c_uint32),
+        ("content", c_uint8 * 32),
+        *((name, c_uint64) for name in ("observed_us", "seq", "claimed_us")),
+        ("hash", c_uint8 * 32), ("prev", c_uint8 * 32), ("deps_count", c_uint32), ("deps", Tip * MEMBERS_MAX),
+    ]  # fmt: skip
+
+
 SPOT_JSON, SPOT_HTML, SPOT_TEXT_SIZE = 0, 1, 1000000
 FAULT = POINTER(c_char_p)
 BUFFER = (c_char_p, c_size_t)
@@ -442,6 +464,7 @@ library.credimus_trust_follow.argtypes = (c_void_p, *BUFFER * 2, POINTER(Roster)
 library.credimus_trust_audit.argtypes = (
     c_void_p, *BUFFER, POINTER(Inquiry), *BUFFER, POINTER(Findings), POINTER(Account), POINTER(Audit), FAULT,
 )  # fmt: skip
+library.credimus_trust_report.argtypes = (c_void_p, *BUFFER, c_char_p, c_char_p, *BUFFER, POINTER(Logged))
 library.credimus_check_next.argtypes = (POINTER(List), POINTER(CheckRow))
 library.credimus_check_repeat_size.argtypes = (POINTER(Check),)
 library.credimus_check_repeat_size.restype = c_size_t
@@ -492,5 +515,7 @@ library.credimus_small_group.argtypes = (c_uint32,)
 library.credimus_small_group.restype = c_char_p
 library.credimus_verify_text.argtypes = (c_int,)
 library.credimus_verify_text.restype = c_char_p
+library.credimus_reason_name.argtypes = (c_int,)
+library.credimus_reason_name.restype = c_char_p
 library.credimus_version.restype = c_char_p
 version: str = library.credimus_version().decode()

@@ -292,6 +292,16 @@ class Member:
         """
         return self._connection.fetch(f"/v1/certificates/{_id(question)}", {"first_epoch": first_epoch})
 
+    def report_certificate(self, question: str, author: int | Said, observation: str | None = None) -> bytes:
+        """The proof of one report, to store or to pass to `verify_report`.
+
+        Name the report by an item of `evidence`, or by its author's place and its observation, which gives the newest.
+        """
+        query: Fields = {"author": author, "observation": observation}
+        if isinstance(author, Said):
+            query = {"author": author.member, "seq": author.seq, "index": author.index}
+        return self._connection.fetch(f"/v1/certificates/{_id(question)}/report", query)
+
     def receipt(self, question: str) -> tuple[bytes, bytes]:
         """This member's COSE Receipt for a question's verdict, and the log entry that it proves."""
         path = f"/v1/receipts/{_id(question)}"

@@ -114,6 +114,10 @@ class Trust:
         """That of the newest members."""
         return self._newest.epoch
 
+    def _judges(self, is_kept: bool) -> _Keys:
+        """A group file alone pins nothing, since it has always verified the certificates of earlier epochs."""
+        return self._first if self._is_group_file and not is_kept else self._newest
+
     def _take_handovers(self, lines: bytes) -> None:
         what = "the roster does not follow from the genesis"
         founders = self._first if self._roster is None else _open(self._genesis, None)

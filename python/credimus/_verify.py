@@ -359,8 +359,7 @@ def _judge(
         raise ValueError("one_in is out of range")
     position = None if after is None else str(after).replace("\0", "?").encode()  # ctypes would cut it there
     trust = _trust_of(genesis, roster)
-    # A group file pins nothing, since it has always verified the certificates of earlier epochs.
-    trusted = trust._first if trust._is_group_file and trust is not genesis else trust._newest
+    trusted = trust._judges(trust is genesis)
     history, found, fault = trust._file(), _library.Findings(), c_char_p()
     inquiry, claim = (
         _library.Inquiry(demand, history, len(history), position, one_in, bool(allow_independent)),

@@ -10,9 +10,11 @@
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
+#include "cmd/verify/logged_fetch.h"
 #include "cmd/verify/shown.h"
 #include "cmd/verify/table_view.h"
 #include "subject/subject.h"
+#include "wire/field.h"
 #include "wire/line.h"
 
 enum {
@@ -24,7 +26,10 @@ enum {
     OPTION_AFTER,
     OPTION_LIMIT,
     OPTION_BALLOTS,
-    OPTION_SPOT_CHECK
+    OPTION_SPOT_CHECK,
+    OPTION_REPORT,
+    OPTION_OBSERVATION,
+    OPTION_SEQ
 };
 
 /* What a member puts into one table. */
@@ -40,6 +45,9 @@ static const struct option_spec options[] = {
     {"limit", "N", "with --after: only the first N cases (default and most: 1000000)", 0},
     {"ballots", NULL, "in a calibrated jury: a table that also has each member's ballots", 0},
     {"spot-check", "N|last", "in a jury with checkers: the table of this spot check, or of the last final one", 0},
+    {"report", "MEMBER", "prove one report on the question instead, by this member's name or place", 0},
+    {"observation", "NAME", "with --report: the observation that it is about", 0},
+    {"seq", "N", "with --report: the one in this batch of its author (default: the newest)", 0},
     {0},
 };
 
@@ -247,9 +255,31 @@ static int certificate_save(const struct invocation *invocation, struct client *
     return code;
 }
 
+static int certificate_run_report(const struct invocation *invocation) {
+    char question[QUESTION_TEXT_BYTES];
+    struct logged_wanted wanted = {question, option_text(invocation, OPTION_REPORT, NULL),
+                                   .observation = option_text(invocation, OPTION_OBSERVATION, NULL)};
+    if (wanted.author == NULL || wanted.observation == NULL || invocation->arguments_count < 2)
+        return command_misuse(invocation,
+                              "the proof of a report takes a QUESTION, --report MEMBER and --observation NAME");
+    for (uint32_t option = OPTION_FAMILY; option < OPTION_REPORT; option++)
+        if (option_given(invocation, option))
+            return command_misuse(invocation, "--report does not go with --%s", options[option].name);
+    if (!field_text_valid(slice_of_text(wanted.observation), OBSERVATION_BYTES_MAX))
+        return command_misuse(invocation, "--observation takes 1 to %d bytes without control characters",
+                              OBSERVATION_BYTES_MAX);
+    int code = option_number(invocation, OPTION_SEQ, 1, INT64_MAX, 0, &wanted.seq);
+    if (code == COMMAND_DONE) code = question_parse(invocation, invocation->arguments[1], question);
+    return code == COMMAND_DONE ? logged_fetch(invocation, &wanted, option_text(invocation, OPTION_OUTPUT, ""))
+                                : code;
+}
+
 static int certificate_run(const struct invocation *invocation) {
     struct client *client = NULL;
     if (!option_given(invocation, OPTION_OUTPUT)) return command_misuse(invocation, "missing option: -o FILE");
+    if (option_given(invocation, OPTION_REPORT) || option_given(invocation, OPTION_OBSERVATION) ||
+        option_given(invocation, OPTION_SEQ))
+        return certificate_run_report(invocation);
     struct certificate_target *target = calloc(1, sizeof *target);
     CHECK(target != NULL);
     target->kind = target->name = "";
@@ -265,7 +295,7 @@ static int certificate_run(const struct invocation *invocation) {
 const struct command command_certificate = {
     .name = "certificate",
     .arguments = "MEMBER_DIR [QUESTION|SUBJECT]",
-    .help = "Save the certificate of a list, table, question or family",
+    .help = "Save the certificate of a list, table, question, report or family",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

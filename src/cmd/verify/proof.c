@@ -16,15 +16,10 @@
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/verify/trusting.h"
-#include "codec/base64.h"
 #include "home/config.h"
 #include "home/keys.h"
 #include "wire/handover_file.h"
 #include "wire/proof.h"
-
-#define PROOF_PREFIX "credimus/proof/1 "
-
-enum { PROOF_FILE_BYTES_MAX = PROOF_BYTES_MAX / 3 * 4 + 128 };
 
 /* --- what a running member knows --- */
 
@@ -94,7 +89,7 @@ static int proof_run_save(const struct invocation *invocation) {
                               "there is no proof %" PRIu64 "; `credimus proof list` shows them", number);
     } else {
         char line[PROOF_FILE_BYTES_MAX + 1];
-        int bytes = snprintf(line, sizeof line, PROOF_PREFIX "%s\n", reply_text(proof, "proof", ""));
+        int bytes = snprintf(line, sizeof line, PROOF_FILE_PREFIX "%s\n", reply_text(proof, "proof", ""));
         CHECK(bytes > 0 && (size_t)bytes < sizeof line);
         code = output_write(invocation, output, slice_of(line, (size_t)bytes));
         if (code == COMMAND_DONE && !invocation->json)
@@ -122,24 +117,12 @@ struct proof_case {
     struct pinned pinned;
     struct roster roster; /* by whose keys it is judged */
     struct roster voters; /* the nearest known to the epoch of conflicting votes */
-    uint64_t vote_epoch;
     uint8_t file[PROOF_FILE_BYTES_MAX];
     uint8_t bytes[PROOF_BYTES_MAX];
     uint8_t handovers[HANDOVER_FILE_BYTES_MAX];
     size_t handovers_bytes;
     uint8_t scratch[HANDOVER_BYTES_MAX];
 };
-
-/* The proof inside the one line of the file. */
-static enum status proof_unwrap(struct proof_case *file, size_t file_bytes, struct slice *ret_proof) {
-    size_t prefix = strlen(PROOF_PREFIX), bytes;
-    if (file_bytes < prefix + 2 || memcmp(file->file, PROOF_PREFIX, prefix) != 0) return STATUS_BAD_FORMAT;
-    if (file->file[file_bytes - 1] != '\n') return STATUS_BAD_FORMAT;
-    TRY(base64_decode(slice_of(file->file + prefix, file_bytes - prefix - 1), file->bytes, sizeof file->bytes,
-                      &bytes));
-    *ret_proof = slice_of(file->bytes, bytes);
-    return STATUS_OK;
-}
 
 static int proof_report(const struct invocation *invocation, const struct proof_case *file,
                         const struct proof *proof) {
@@ -154,10 +137,10 @@ static int proof_report(const struct invocation *invocation, const struct proof_
     } else {
         (void)printf("PROVEN  %s %s %" PRIu64 "\n  no honest member does that; both signatures are valid\n", name,
                      what, proof->at);
-        if (proof->kind == PROOF_VOTE && file->voters.epoch != file->vote_epoch)
+        if (proof->kind == PROOF_VOTE && file->voters.epoch != proof->epoch)
             (void)printf("  unless the group had fewer than four members in epoch %" PRIu64
                          ", which --handovers shows\n",
-                         file->vote_epoch);
+                         proof->epoch);
     }
     return COMMAND_DONE;
 }
@@ -193,14 +176,10 @@ static enum status judge_in_any_epoch(struct proof_case *file, struct slice proo
 
 /* In a small group an honest member may vote twice after losing its ledger (docs/trust/protocol.md 2). */
 static bool proof_may_be_of_small_group(struct proof_case *file, const struct proof *proof) {
-    struct reader reader = reader_of(proof->a);
-    struct vote vote;
     if (proof->kind != PROOF_VOTE) return false;
-    MUST(vote_take(&reader, &vote));
-    file->vote_epoch = vote.epoch;
     file->voters = file->roster;
     struct slice handovers = skip_lines(slice_of(file->handovers, file->handovers_bytes), file->roster.epoch);
-    for (struct roster next = file->roster; next.epoch < vote.epoch; file->voters = next)
+    for (struct roster next = file->roster; next.epoch < proof->epoch; file->voters = next)
         if (handover_file_next(&handovers, &file->chain, file->scratch, &next) != STATUS_OK) break;
     return roster_is_small(&file->voters);
 }
@@ -225,7 +204,7 @@ static int proof_check_file(const struct invocation *invocation, struct proof_ca
     if (code != COMMAND_DONE) return code;
     status = proof_load_file(invocation, file, &file_bytes, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    status = proof_unwrap(file, file_bytes, &bytes);
+    status = proof_file_read(slice_of(file->file, file_bytes), file->bytes, &bytes);
     uint64_t lines = 0;
     bool is_lost = false;
     if (status == STATUS_OK) status = judge_in_any_epoch(file, bytes, &proof, &lines, &is_lost);
@@ -233,7 +212,7 @@ static int proof_check_file(const struct invocation *invocation, struct proof_ca
         return command_refuse(
             invocation, status_name(STATUS_NOT_PROOF),
             "REFUSED %s: conflicting votes prove nothing in a group of fewer than four%s", invocation->arguments[0],
-            file->voters.epoch != file->vote_epoch ? "; if it was larger in their epoch, add --handovers FILE" : "");
+            file->voters.epoch != proof.epoch ? "; if it was larger in their epoch, add --handovers FILE" : "");
     if (status == STATUS_OK) return proof_report(invocation, file, &proof);
     if (is_lost)
         return command_refuse(invocation, status_name(status), "%s, line %" PRIu64 ": %s",

@@ -17,9 +17,12 @@
 #include "cmd/lists/list_output.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
+#include "cmd/terminal/screen.h"
+#include "cmd/verify/logged_view.h"
 #include "cmd/verify/shown.h"
 #include "cmd/verify/table_view.h"
 #include "cmd/verify/trusting.h"
+#include "crypto/sha256.h"
 #include "home/clock_guard.h"
 #include "home/config.h"
 #include "home/keys.h"
@@ -55,6 +58,10 @@ enum {
     OPTION_WHOLE,
     OPTION_MAX_MISSING,
     OPTION_CASE,
+    OPTION_REPORT,
+    OPTION_AUTHOR,
+    OPTION_OBSERVATION,
+    OPTION_CONTENT,
     OPTION_FORMAT,
     OPTION_OUTPUT,
 };
@@ -92,6 +99,10 @@ static const struct option_spec options[] = {
      0},
     {"max-missing", "N", "as --whole, but allow this many open or lapsed cases", 0},
     {"case", "SUBJECT", "require a table that has this case, and show no other", 0},
+    {"report", NULL, "require the proof of one report, which passes only with this option", 0},
+    {"author", "NAME", "with --report: require that this member has signed it", 0},
+    {"observation", "NAME", "with --report: require this observation", 0},
+    {"content", "FILE", "with --report: require that this file has the hash of its content", 0},
     {"format", LIST_OUTPUT_FORMATS "|csv",
      "require the topic's complete list (default: " TOPIC_THREATS ") or, for csv, a table; and print it", 0},
     {"output", "FILE", "with --format: replace this file instead, and only if all is well", 'o'},
@@ -139,13 +150,17 @@ static int verify_refuse_invalid(const struct invocation *invocation, struct ver
 static void verify_put_claim(const struct verify_result *result, char *ret_text, size_t bytes) {
     char text[TITLE_BYTES_MAX + 1], id[2 * QUESTION_ID_BYTES + 1], topic[TOPIC_NAME_BYTES_MAX + 1] = "";
     if (result->topic_name.bytes > 0) (void)shown_text(result->topic_name, topic, sizeof topic);
-    bytes_to_hex(result->belief.question.bytes, QUESTION_ID_BYTES, id);
+    bytes_to_hex((result->claim == CLAIM_REPORT ? &result->report.tell.question : &result->belief.question)->bytes,
+                 QUESTION_ID_BYTES, id);
     if (result->claim == CLAIM_LIST || result->claim == CLAIM_TABLE)
         (void)snprintf(ret_text, bytes, "it is %s of the topic %s",
                        result->claim == CLAIM_LIST ? "the list" : "a table", topic);
     else if (result->claim == CLAIM_CHECK)
         (void)snprintf(ret_text, bytes, "it is a spot check of the jury %s, which passes only with --spot-check",
                        topic);
+    else if (result->claim == CLAIM_REPORT)
+        (void)snprintf(ret_text, bytes, "it is a report on the question %s, about the observation %s", id,
+                       shown_text(result->report.tell.observation, text, sizeof text));
     else if (result->claim == CLAIM_ABSENCE)
         (void)snprintf(ret_text, bytes, "it proves that the topic %s has no verdict on %s", topic,
                        shown_text(result->subject, text, sizeof text));
@@ -247,7 +262,12 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
     else if (step == VERIFY_CLAIM && file->policy.wanted == WANTED_CHECK)
         (void)snprintf(ret_text, bytes,
                        "it is not a spot check; save one with `credimus certificate --topic NAME --spot-check last`");
-    else if (step >= VERIFY_CLAIM && step <= VERIFY_SAME_QUESTION)
+    else if (step == VERIFY_CLAIM && file->policy.wanted == WANTED_REPORT)
+        (void)snprintf(ret_text, bytes,
+                       "it is not the proof of a report; save one with `credimus certificate --report MEMBER`");
+    else if (step == VERIFY_CLAIM && result->claim == CLAIM_REPORT)
+        (void)snprintf(ret_text, bytes, "it is no verdict, but one member's report, which passes only with --report");
+    else if (step >= VERIFY_CLAIM && step <= VERIFY_SAME_OBSERVATION)
         verify_put_claim(result, ret_text, bytes);
     else if (step == VERIFY_ONE_IN)
         verify_put_bound(result, &file->policy, ret_text, bytes);
@@ -374,6 +394,37 @@ static int verify_check_case(const struct invocation *invocation, const struct v
     return VERIFY_UNEXPECTED;
 }
 
+static int verify_check_report(const struct invocation *invocation, struct verify_case *file) {
+    static uint8_t content[CONTENT_BYTES_MAX];
+    const struct logged_report *report = &file->result.report;
+    const char *author = option_text(invocation, OPTION_AUTHOR, NULL),
+               *path = option_text(invocation, OPTION_CONTENT, NULL);
+    const char *flaw = NULL, *name = "";
+    struct config_detail detail;
+    struct hash hash;
+    size_t bytes = 0;
+    const enum status status =
+        path != NULL ? file_read(path, false, content, sizeof content, &bytes, &detail) : STATUS_OK;
+    if (status != STATUS_OK && status != STATUS_TOO_LARGE) {
+        (void)command_refuse(invocation, status_name(status), "%s", detail.text);
+        return COMMAND_USAGE;
+    }
+    sha256_of(slice_of(content, status == STATUS_OK ? bytes : 0), &hash);
+    if (author != NULL && strcmp(author, report->author) != 0) {
+        flaw = "it is a report by ";
+        name = screen_name(report->author);
+    } else if (path != NULL && !report->tell.has_content) {
+        flaw = "the report has no content";
+    } else if (path != NULL && (status != STATUS_OK || !hash_equal(&hash, &report->tell.content))) {
+        flaw = "the report's content is not ";
+        name = path;
+    }
+    if (flaw == NULL) return COMMAND_DONE;
+    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but %s%s",
+                         invocation->arguments[0], flaw, name);
+    return VERIFY_UNEXPECTED;
+}
+
 /* Whoever serves a table chooses its end, and can take its count off. */
 static int verify_check_whole(const struct invocation *invocation, const struct verify_case *file) {
     const struct verified_table *table = &file->result.table;
@@ -406,7 +457,8 @@ static enum status verify_judge(const struct invocation *invocation, struct veri
     enum status status = verify_certificate(certificate, &file->trusting.genesis, &policy, file->scratch,
                                             sizeof file->scratch, &file->result, ret_step);
     if (*ret_step == VERIFY_ONE_IN) return verify_judge_as_given(file, certificate, policy, ret_step);
-    if (*ret_step != VERIFY_SAME_SUBJECT || policy.wanted != WANTED_BELIEF) return status;
+    if (*ret_step != VERIFY_SAME_SUBJECT || (policy.wanted != WANTED_BELIEF && policy.wanted != WANTED_REPORT))
+        return status;
     policy.subject = slice_of_text(option_text(invocation, OPTION_SUBJECT, ""));
     return verify_certificate(certificate, &file->trusting.genesis, &policy, file->scratch, sizeof file->scratch,
                               &file->result, ret_step);
@@ -516,6 +568,7 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     code = table_view_complete(invocation, &file->result, &file->ballots);
     if (code == COMMAND_DONE) code = check_title(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_case(invocation, &file->result, only);
+    if (code == COMMAND_DONE) code = verify_check_report(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_whole(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_future(invocation, &file->result);
     if (code == COMMAND_DONE) code = verify_check_spelling(invocation, &file->result);
@@ -527,6 +580,8 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
         return table_view_write(invocation, &file->result, only, option_text(invocation, OPTION_OUTPUT, NULL));
     if (claim_has_rows(file->result.claim))
         table_view_print(&file->result, only, invocation->json);
+    else if (file->result.claim == CLAIM_REPORT)
+        logged_view_print(&file->result, option_given(invocation, OPTION_CONTENT), invocation->json);
     else
         shown_print(&file->result, invocation->json);
     return COMMAND_DONE;
@@ -577,6 +632,8 @@ static bool verify_wants_csv(const struct invocation *invocation) {
 static int verify_take_wanted(const struct invocation *invocation, enum verify_wanted *ret_wanted) {
     const enum verify_wanted table = option_given(invocation, OPTION_SPOT_CHECK) ? WANTED_CHECK : WANTED_TABLE;
     const enum verify_wanted printed = verify_wants_csv(invocation) ? table : WANTED_LIST;
+    const bool is_report = option_given(invocation, OPTION_REPORT);
+    const enum verify_wanted said = is_report ? WANTED_REPORT : WANTED_BELIEF;
     const struct {
         uint32_t option;
         enum verify_wanted wanted;
@@ -588,16 +645,22 @@ static int verify_take_wanted(const struct invocation *invocation, enum verify_w
         {OPTION_MIN_MARGIN, WANTED_BELIEF},
         {OPTION_MIN_PROBABILITY, WANTED_BELIEF},
         {OPTION_MIN_SUPPORT, WANTED_BELIEF},
-        {OPTION_QUESTION, WANTED_BELIEF},
-        {OPTION_SUBJECT, WANTED_BELIEF},
+        {OPTION_QUESTION, said},
+        {OPTION_SUBJECT, said},
         {OPTION_MIN_ACCURACY, WANTED_BELIEF},
         {OPTION_AFTER, table},
         {OPTION_CASE, table},
         {OPTION_SPOT_CHECK, WANTED_CHECK},
         {OPTION_WHOLE, WANTED_TABLE},
         {OPTION_MAX_MISSING, WANTED_TABLE},
+        {OPTION_REPORT, WANTED_REPORT},
     };
     const char *before = NULL;
+    if (is_report && option_given(invocation, OPTION_ONE_IN))
+        return command_misuse(invocation, "no certificate can meet both --one-in and --report");
+    for (uint32_t option = OPTION_AUTHOR; option <= OPTION_CONTENT && !is_report; option++)
+        if (option_given(invocation, option))
+            return command_misuse(invocation, "--%s needs --report", options[option].name);
     *ret_wanted = WANTED_ANY;
     for (size_t i = 0; i < sizeof implied / sizeof *implied; i++) {
         uint32_t option = implied[i].option;
@@ -618,6 +681,8 @@ static int verify_take_pins(const struct invocation *invocation, struct verify_c
     const char *topic = option_text(invocation, OPTION_TOPIC, needs_topic ? TOPIC_THREATS : NULL);
     const char *subject = option_text(invocation, OPTION_SUBJECT, option_text(invocation, OPTION_ABSENT, NULL));
     const char *question = option_text(invocation, OPTION_QUESTION, NULL);
+    if (option_given(invocation, OPTION_OBSERVATION))
+        policy->observation = slice_of_text(option_text(invocation, OPTION_OBSERVATION, ""));
     if (topic != NULL) policy->topic = slice_of_text(topic);
     if (subject != NULL) {
         subject_of(slice_of_text(subject), &file->subject);

@@ -18,12 +18,14 @@ enum {
     CERTIFICATE_COVERS = 3,
     CERTIFICATE_CASES = 4,
     CERTIFICATE_BALLOTS = 5,
-    CERTIFICATE_CHECK = 6
+    CERTIFICATE_CHECK = 6,
+    CERTIFICATE_REPORT = 7
 };
 enum { CERTIFICATE_LATER_BYTES_MAX = 48 * 1024 };
 
-_Static_assert(RECORD_BELIEF_BYTES_MAX + GROUP_CHECK_BYTES_MAX + RECORD_TOPIC_BYTES_MAX +
-                       MEMBERS_MAX * RECORD_MEMBER_BYTES_MAX + HANDOVER_BYTES_MAX + CERTIFICATE_LATER_BYTES_MAX <
+_Static_assert(RECORD_BELIEF_BYTES_MAX + GROUP_CHECK_BYTES_MAX + RECORD_TOPIC_BYTES_MAX + ITEM_BYTES_MAX +
+                       HEADER_BYTES_MAX + MEMBERS_MAX * RECORD_MEMBER_BYTES_MAX + HANDOVER_BYTES_MAX +
+                       CERTIFICATE_LATER_BYTES_MAX <
                    CERTIFICATE_BYTES_MAX / 2,
                "the scratch need not grow with the file");
 
@@ -68,6 +70,17 @@ void certificate_put_topic(struct writer *writer, const struct claim_tries *trie
     certificate_put_path(writer, "topic-branch", &tries->topic_path);
 }
 
+static void certificate_put_report(struct writer *writer, const struct certificate *certificate) {
+    const struct claim_report *report = &certificate->report;
+    line_put_base64(writer, "item", report->path.item);
+    line_put_decimal(writer, "item-index", report->path.index);
+    certificate_put_proof(writer, "item-proof", report->path.proof, report->path.proof_count);
+    line_put_base64(writer, "header", certificate->belief);
+    line_put_decimal(writer, "index", certificate->index);
+    certificate_put_proof(writer, "proof", certificate->proof, certificate->proof_count);
+    certificate_put_proof(writer, "roster-proof", report->roster_proof, report->roster_proof_count);
+}
+
 static void certificate_put_claim(struct writer *writer, const struct certificate *certificate) {
     const struct claim_tries *tries = &certificate->tries;
     bool is_leaf = certificate->claim == CLAIM_LEAF || claim_has_rows(certificate->claim);
@@ -89,14 +102,18 @@ static void certificate_put_claim(struct writer *writer, const struct certificat
 void certificate_put(struct writer *writer, const struct certificate *certificate) {
     CHECK(certificate->members >= 1 && certificate->members <= MEMBERS_MAX && certificate->note.bytes > 0);
     writer_put_text(writer, CERTIFICATE_NAME);
-    writer_put_decimal(writer, certificate->claim == CLAIM_CHECK ? CERTIFICATE_CHECK
-                               : certificate->has_ballots        ? CERTIFICATE_BALLOTS
-                               : certificate->has_cases          ? CERTIFICATE_CASES
-                               : certificate->has_covers         ? CERTIFICATE_COVERS
-                               : certificate->has_topics         ? CERTIFICATE_TOPICS
-                                                                 : CERTIFICATE_PLAIN);
+    writer_put_decimal(writer, certificate->claim == CLAIM_REPORT  ? CERTIFICATE_REPORT
+                               : certificate->claim == CLAIM_CHECK ? CERTIFICATE_CHECK
+                               : certificate->has_ballots          ? CERTIFICATE_BALLOTS
+                               : certificate->has_cases            ? CERTIFICATE_CASES
+                               : certificate->has_covers           ? CERTIFICATE_COVERS
+                               : certificate->has_topics           ? CERTIFICATE_TOPICS
+                                                                   : CERTIFICATE_PLAIN);
     writer_put_u8(writer, '\n');
-    certificate_put_claim(writer, certificate);
+    if (certificate->claim == CLAIM_REPORT)
+        certificate_put_report(writer, certificate);
+    else
+        certificate_put_claim(writer, certificate);
     line_put_base64(writer, "state", certificate->state);
     line_put_decimal(writer, "state-index", certificate->state_index);
     certificate_put_proof(writer, "state-proof", certificate->state_proof, certificate->state_proof_count);
@@ -236,7 +253,18 @@ static enum status certificate_take_inclusion(struct slice *rest, struct certifi
     return certificate_take_proof(rest, "proof", to->proof, &to->proof_count);
 }
 
+static enum status certificate_take_report(struct slice *rest, struct writer *scratch, struct certificate *to) {
+    struct claim_report *report = &to->report;
+    TRY(certificate_take_record(rest, "item", ITEM_BYTES_MAX, scratch, &report->path.item));
+    TRY(line_take_decimal(rest, "item-index", &report->path.index));
+    TRY(certificate_take_proof(rest, "item-proof", report->path.proof, &report->path.proof_count));
+    TRY(certificate_take_record(rest, "header", HEADER_BYTES_MAX, scratch, &to->belief));
+    TRY(certificate_take_inclusion(rest, to));
+    return certificate_take_proof(rest, "roster-proof", report->roster_proof, &report->roster_proof_count);
+}
+
 static enum status certificate_take_claim(struct slice *rest, struct writer *scratch, struct certificate *to) {
+    if (to->claim == CLAIM_REPORT) return certificate_take_report(rest, scratch, to);
     if (to->claim == CLAIM_CHECK) {
         TRY(certificate_take_record(rest, "belief", GROUP_CHECK_BYTES_MAX, scratch, &to->belief));
         return certificate_take_inclusion(rest, to);
@@ -306,9 +334,11 @@ static enum status certificate_take_table(struct slice *rest, struct certificate
 /* The parts that only the size of the file limits. */
 static enum status certificate_take_tail(struct slice *rest, struct certificate *to) {
     uint64_t later_count;
-    if (to->has_topics) TRY(certificate_take_optional(rest, "first-epoch", &to->first_epoch));
+    if (to->has_topics && to->claim != CLAIM_REPORT)
+        TRY(certificate_take_optional(rest, "first-epoch", &to->first_epoch));
     TRY(certificate_take_lines(rest, "handover", HANDOVER_BYTES_MAX, to->spare, &to->handovers,
                                &to->handovers_count));
+    if (to->claim == CLAIM_REPORT) return STATUS_OK;
     if (!to->has_topics) return to->handovers_count <= CERTIFICATE_HANDOVERS_MAX ? STATUS_OK : STATUS_TOO_MANY;
     TRY(certificate_take_lines(rest, "later", CERTIFICATE_LATER_BYTES_MAX, to->spare, &to->later, &later_count));
     if (to->claim == CLAIM_CHECK) {
@@ -340,13 +370,15 @@ static uint64_t certificate_version(struct slice bytes) {
     return line_decimal(slice_of(line.data + name, line.bytes - name), &version) == STATUS_OK ? version : 0;
 }
 
-bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_CHECK; }
+bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_REPORT; }
 
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) {
     uint64_t version = certificate_version(bytes);
-    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_CHECK,
-                                      .claim = version == CERTIFICATE_CHECK ? CLAIM_CHECK : CLAIM_LEAF,
+    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_REPORT,
+                                      .claim = version == CERTIFICATE_REPORT  ? CLAIM_REPORT
+                                               : version == CERTIFICATE_CHECK ? CLAIM_CHECK
+                                                                              : CLAIM_LEAF,
                                       .has_cases = version == CERTIFICATE_CASES || version == CERTIFICATE_BALLOTS,
                                       .has_ballots = version == CERTIFICATE_BALLOTS,
                                       .has_covers = version == CERTIFICATE_COVERS,

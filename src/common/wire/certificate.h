@@ -62,6 +62,16 @@
  *
  *     row <text>                                          one for each case
  *     box <base64>                                        all of its ballot boxes, newest first, or none
+ *
+ * Version 7 is the proof of one report, under any rules. It has every handover, no `later`, and these lines before `state`:
+ *
+ *     item <base64>                                       a tell
+ *     item-index <n>                                      in its batch
+ *     item-proof <hash>                                   zero or more
+ *     header <base64>                                     of that batch, with its author's signature
+ *     index <n>                                           in the log
+ *     proof <hash>                                        zero or more
+ *     roster-proof <hash>                                 zero or more: of the roster that brought the author's key, in the log
  */
 #ifndef WIRE_CERTIFICATE_H
 #define WIRE_CERTIFICATE_H
@@ -70,6 +80,7 @@
 #include "crypto/trie_proof.h"
 #include "wire/docket.h"
 #include "wire/handover.h"
+#include "wire/item_path.h"
 #include "wire/topic.h"
 
 /* The most past epochs that version 1 can span. */
@@ -82,6 +93,7 @@ enum claim_kind {
     CLAIM_LIST,    /* these are all the entries of a topic's list */
     CLAIM_TABLE,   /* these are all of a jury's cases from a position up to a verdict in the log */
     CLAIM_CHECK,   /* this is the table of a spot check in the log */
+    CLAIM_REPORT,  /* a member signed this report, and its batch is in the log */
 };
 static inline bool claim_has_belief(enum claim_kind kind) { return kind == CLAIM_LEAF || kind == CLAIM_SUBJECT; }
 static inline bool claim_has_rows(enum claim_kind kind) { return kind == CLAIM_TABLE || kind == CLAIM_CHECK; }
@@ -101,6 +113,13 @@ struct list_lookup {
     struct trie_absence proof; /* of an entry, only the path */
 };
 
+/* What version 7 has besides its header, which takes the place of a belief. */
+struct claim_report {
+    struct item_path path;
+    uint32_t roster_proof_count;
+    struct hash roster_proof[MERKLE_PROOF_MAX];
+};
+
 struct certificate {
     bool has_topics;  /* from version 2 on */
     bool has_covers;  /* version 3 */
@@ -113,6 +132,7 @@ struct certificate {
     struct hash proof[MERKLE_PROOF_MAX];
     uint64_t questions; /* 0 for a verdict */
     struct claim_tries tries;
+    struct claim_report report;
     struct slice state;
     uint64_t state_index;
     uint32_t state_proof_count;

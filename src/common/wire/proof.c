@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "codec/base64.h"
 #include "codec/cbor.h"
 #include "wire/field.h"
 
@@ -27,6 +28,16 @@ void proof_put(struct writer *writer, enum proof_kind kind, struct slice a, stru
     cbor_put_uint(writer, kind);
     cbor_put_bytes(writer, ordered ? a : b);
     cbor_put_bytes(writer, ordered ? b : a);
+}
+
+enum status proof_file_read(struct slice file, uint8_t buffer[PROOF_BYTES_MAX], struct slice *ret_proof) {
+    const size_t prefix = sizeof PROOF_FILE_PREFIX - 1;
+    size_t bytes;
+    if (file.bytes < prefix + 2 || memcmp(file.data, PROOF_FILE_PREFIX, prefix) != 0) return STATUS_BAD_FORMAT;
+    if (file.data[file.bytes - 1] != '\n') return STATUS_BAD_FORMAT;
+    TRY(base64_decode(slice_of(file.data + prefix, file.bytes - prefix - 1), buffer, PROOF_BYTES_MAX, &bytes));
+    *ret_proof = slice_of(buffer, bytes);
+    return STATUS_OK;
 }
 
 /* Parses both headers and reports whether they conflict. */
@@ -68,6 +79,7 @@ static enum status objects_read(struct proof *proof, const struct hash *chain, b
         TRY(forks_read(proof, chain, &a, ret_conflict));
         proof->member = a.member;
         proof->at = a.seq;
+        proof->epoch = 0;
     } else {
         struct vote a;
         struct vote b;
@@ -76,6 +88,7 @@ static enum status objects_read(struct proof *proof, const struct hash *chain, b
         *ret_conflict = vote_conflicts(&a, &b);
         proof->member = a.member;
         proof->at = a.view;
+        proof->epoch = a.epoch;
     }
     return STATUS_OK;
 }

@@ -14,11 +14,18 @@ struct proof {
     enum proof_kind kind;
     uint32_t member; /* the offender */
     uint64_t at;     /* seq of the forked batch, or view of the votes */
+    uint64_t epoch;  /* of the votes; 0 for a fork */
     struct slice a;
     struct slice b;
 };
 
 #define PROOF_BYTES_MAX (2 * HEADER_BYTES_MAX + 64)
+
+/* A proof file is one line: this, and the base64 of the proof. */
+#define PROOF_FILE_PREFIX "credimus/proof/1 "
+enum { PROOF_FILE_BYTES_MAX = PROOF_BYTES_MAX / 3 * 4 + 128 };
+/* Decodes the proof in such a file into `buffer`. STATUS_BAD_FORMAT, or an error from base64_decode. */
+enum status proof_file_read(struct slice file, uint8_t buffer[PROOF_BYTES_MAX], struct slice *ret_proof) MUST_USE;
 
 /* Encodes two conflicting signed objects, given in either order. Only proof_verify checks that they conflict. */
 void proof_put(struct writer *writer, enum proof_kind kind, struct slice a, struct slice b);

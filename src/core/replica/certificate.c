@@ -247,7 +247,8 @@ static enum status add_rest(struct replica *replica, const struct certificate_lo
     TRY(record_state_read(certificate->state, &state));
     certificate->has_topics = state.has_topics;
     /* The block that ends the older rules commits to no topics yet. */
-    if (!state.has_topics && certificate->claim != CLAIM_LEAF) return STATUS_NOT_FINAL;
+    if (!state.has_topics && certificate->claim != CLAIM_LEAF && certificate->claim != CLAIM_REPORT)
+        return STATUS_NOT_FINAL;
     TRY(add_parameters(replica, pieces, certificate));
     TRY(add_members(replica, roster, pieces, certificate));
     TRY(add_handovers(replica, pieces, log->first_epoch, checkpoint->epoch, certificate));
@@ -292,6 +293,41 @@ enum status replica_certificate(struct replica *replica, const struct certificat
     if (group_check_is_record(certificate.belief)) certificate.claim = CLAIM_CHECK;
     if (certificate.has_cases && capture == NULL) certificate_add_jurors(replica, &belief, pieces, &certificate);
     TRY(writer_status(pieces));
+    certificate_put(ret_file, &certificate);
+    return writer_status(ret_file);
+}
+
+/* Only a reader who trusts a later roster needs this proof, so a log that lacks its nodes does without. */
+static void certificate_add_roster(struct replica *replica, const struct certificate_log *log, uint64_t epoch,
+                                   const struct checkpoint *checkpoint, struct claim_report *report) {
+    struct handover handover;
+    struct slice bytes;
+    size_t count;
+    if (epoch == 0 || epoch >= checkpoint->epoch || replica_handover(replica, epoch - 1, &bytes) != STATUS_OK ||
+        handover_read(bytes, &handover) != STATUS_OK)
+        return;
+    if (merkle_inclusion_make(handover.log.count, checkpoint->size, log->read_node, log->context,
+                              report->roster_proof, &count) == STATUS_OK)
+        report->roster_proof_count = (uint32_t)count;
+}
+
+enum status replica_report_certificate(struct replica *replica, const struct certificate_log *log,
+                                       const struct certificate_report *report, struct writer *pieces,
+                                       struct writer *ret_file) {
+    struct certificate certificate = {
+        .claim = CLAIM_REPORT, .belief = report->header, .index = report->leaf, .report.path = report->path};
+    struct checkpoint checkpoint;
+    struct checkpoint_signature signatures[MEMBERS_MAX];
+    uint32_t count;
+    size_t hashes;
+    CHECK(log->first_epoch == 0);
+    if (replica_certified(replica, &checkpoint, signatures, &count) != STATUS_OK || report->leaf >= checkpoint.size)
+        return STATUS_NOT_FINAL;
+    TRY(merkle_inclusion_make(report->leaf, checkpoint.size, log->read_node, log->context, certificate.proof,
+                              &hashes));
+    certificate.proof_count = (uint32_t)hashes;
+    certificate_add_roster(replica, log, seq_epoch(report->seq), &checkpoint, &certificate.report);
+    TRY(add_rest(replica, log, &checkpoint, signatures, count, pieces, &certificate));
     certificate_put(ret_file, &certificate);
     return writer_status(ret_file);
 }

@@ -63,6 +63,18 @@ enum status replica_certificate(struct replica *replica, const struct certificat
                                 const struct certificate_capture *capture, uint64_t leaf, struct writer *pieces,
                                 struct writer *ret_file) MUST_USE;
 
+/* A report in an executed batch. */
+struct certificate_report {
+    struct slice header; /* signed; it must outlive reads of the log, as must the item */
+    uint64_t seq;
+    uint64_t leaf; /* of the header */
+    struct item_path path;
+};
+/* As above, for that report. `log->first_epoch` is 0. */
+enum status replica_report_certificate(struct replica *replica, const struct certificate_log *log,
+                                       const struct certificate_report *report, struct writer *pieces,
+                                       struct writer *ret_file) MUST_USE;
+
 /* As above, for the state alone. It proves the snapshot that the parameters name (verifier/snapshot.h). */
 enum status replica_state_certificate(struct replica *replica, const struct certificate_log *log,
                                       struct writer *pieces, struct writer *ret_file) MUST_USE;

@@ -150,6 +150,10 @@ static void history_put_item(struct history_portion *portion, const struct item 
     text_put_string(text, is_tell ? item->tell.observation : item->retract.observation);
     if (is_tell) put_tell(text, portion->belief, &item->tell);
     if (is_tell) history_put_fate(portion, &item->tell);
+    if (is_tell)
+        report_proofs_put_link(
+            text, &item->tell.question,
+            &(struct http_report){(uint32_t)page->at.major, page->at.minor, (uint32_t)page->at.least});
     text_put_text(text, "}");
 }
 

@@ -84,6 +84,13 @@ struct http_claim {
     uint64_t first_epoch;        /* of the roster that the verifier has pinned */
 };
 
+/* Where a report is. */
+struct http_report {
+    uint32_t member;
+    uint64_t seq;
+    uint32_t index;
+};
+
 /* The entry lines of a list, on the heap, shared by the member and by all answers that are sending them. */
 struct http_list {
     uint32_t holders;
@@ -168,6 +175,11 @@ struct http_backend {
      * STATUS_BUSY: too many lists are being sent. STATUS_TOO_LARGE: no verifier would read this list. */
     enum status (*certificate)(void *context, const struct http_claim *claim,
                                struct http_certificate *ret_certificate);
+    /* The proof of a report, borrowed likewise. NULL: this member makes none. STATUS_NOT_FINAL: as above. STATUS_NOT_FOUND: its batch is
+     * not kept. */
+    enum status (*certificate_report)(void *context, const struct http_report *report, struct slice *ret_file);
+    /* False if the items of an executed batch don't have these bytes. It is much quicker than a read. NULL: they always may. */
+    bool (*may_hold)(void *context, uint32_t member, uint64_t seq, struct slice bytes);
     /* What has become of a list since that height. STATUS_NOT_FOUND: too long ago for a delta. STATUS_TOO_EARLY: it is not
      * certified here. STATUS_NOT_FINAL: as above. */
     enum status (*span)(void *context, struct slice topic, uint64_t since, struct list_span *ret_span);

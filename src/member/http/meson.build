@@ -6,7 +6,7 @@ foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'adopted.j
   'reports.js', 'scales.js', 'series.js', 'session.js', 'tell.js', 'terms.js', 'topic.js', 'topics.js', 'covers.js', 'trie.js', 'trust.js',
   'verify.js', 'why.js', 'entries.js', 'growth.js', 'pulse.js', 'sources.js', 'unblock.js', 'bans.js', 'hosts.js', 'pager.js', 'promise.js',
   'certified.js', 'ballots.js', 'case.js', 'decided.js', 'docket.js', 'jurors.js', 'jury.js', 'rows.js',
-  'boxes.js', 'checked.js', 'findings.js', 'measured.js']
+  'boxes.js', 'checked.js', 'findings.js', 'measured.js', 'logged.js', 'proven.js']
   page_sources += files('../../../web' / name)
 endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',
@@ -16,7 +16,7 @@ http_needs = [index_dep, sightings_dep, health_dep, libuv, microhttpd, gnutls]
 http_lib = static_library('http', page_files,
   'access.c', 'submitting.c', 'answer.c', 'arguments.c', 'joining.c', 'cache.c', 'carry.c', 'best.c', 'causes.c', 'certificates.c', 'guard.c', 'head.c',
   'health_list.c', 'history.c', 'metrics.c', 'origin.c', 'page.c', 'passes.c', 'problems.c', 'proofs.c', 'proposals.c',
-  'questions.c', 'reads.c', 'ready.c', 'receipts.c', 'resource.c', 'router.c', 'routes.c',
+  'questions.c', 'reads.c', 'ready.c', 'receipts.c', 'report_proofs.c', 'resource.c', 'router.c', 'routes.c',
   'clock.c', 'contents.c', 'handshake.c', 'https.c', 'own_reports.c', 'dockets.c', 'verdicts.c',
   'check_desk.c', 'health_checks.c', 'late_boxes.c', 'spot_checks.c',
   'allowed.c', 'api_tls.c', 'applied.c',

@@ -67,7 +67,7 @@ void proofs_handle_one(struct request *request) {
         answer_refusal(request, &refusal);
         return;
     }
-    text_put_text(&text, "credimus/proof/1 ");
+    text_put_text(&text, PROOF_FILE_PREFIX);
     put_base64(&text, bytes);
     text_put_text(&text, "\n");
     answer_text(request, MHD_HTTP_OK, "text/plain; charset=utf-8", &text);

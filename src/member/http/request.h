@@ -17,6 +17,7 @@
 #include "http/page.h"
 #include "http/ready.h"
 #include "http/receipts.h"
+#include "http/report_proofs.h"
 #include "http/router.h"
 #include "http/shares.h"
 #include "http/snapshots.h"
@@ -224,6 +225,7 @@ struct request {
     struct search *search;
     const struct search_page *page;
     struct history_page evidence;
+    struct report_search report;
     struct lookup_run lookup;
     struct verdicts_run verdicts;
     struct docket_run docket;

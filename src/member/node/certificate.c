@@ -34,9 +34,10 @@ struct wanted {
     struct http_list *file_list;
 };
 
-/* What a file is to prove: the state alone, a capture, or else a leaf. */
+/* What a file is to prove: the state alone, a report, a capture, or else a leaf. */
 struct making {
     bool is_state;
+    const struct certificate_report *report;
     const struct certificate_capture *capture;
     uint64_t leaf;
     uint64_t first_epoch;
@@ -47,7 +48,9 @@ static enum status certificate_try_file(struct node *node, const struct making *
     struct writer pieces = writer_of(node->pieces, node->certificate_bytes);
     struct writer file = writer_of(node->certificate, node->certificate_bytes);
     TRY(making->is_state ? replica_state_certificate(node->replica, &log, &pieces, &file)
-                         : replica_certificate(node->replica, &log, making->capture, making->leaf, &pieces, &file));
+        : making->report != NULL
+            ? replica_report_certificate(node->replica, &log, making->report, &pieces, &file)
+            : replica_certificate(node->replica, &log, making->capture, making->leaf, &pieces, &file));
     *ret_file = writer_slice(&file);
     return STATUS_OK;
 }
@@ -231,6 +234,28 @@ enum status node_certificate_family(void *context, uint64_t leaf, uint64_t first
     replica_status(node->replica, &status);
     if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
     return certificate_make_file(node, (struct making){.leaf = leaf, .first_epoch = first_epoch}, ret_file);
+}
+
+enum status node_certificate_report(void *context, const struct http_report *place, struct slice *ret_file) {
+    struct node *node = context;
+    uint8_t header_bytes[HEADER_BYTES_MAX], item[ITEM_BYTES_MAX];
+    struct writer signed_header = writer_of(header_bytes, sizeof header_bytes), copy = writer_of(item, sizeof item);
+    struct certificate_report report = {.seq = place->seq};
+    struct replica_status status;
+    struct replica_lane lane;
+    struct replica_batch batch;
+    struct header header;
+    replica_status(node->replica, &status);
+    replica_lane(node->replica, place->member, &lane);
+    if (status.certified_height != node->certified_height || place->seq > lane.committed_seq) return STATUS_NOT_FINAL;
+    TRY(node_find_batch(node, place->member, place->seq, &report.leaf, &signed_header));
+    TRY(index_read_batch(node->index, place->member, place->seq, &batch, &header));
+    TRY(item_path_make(batch.body, header.count, place->index, &report.path));
+    writer_put(&copy, report.path.item.data, report.path.item.bytes);
+    TRY(writer_status(&copy));
+    report.path.item = writer_slice(&copy);
+    report.header = writer_slice(&signed_header);
+    return certificate_make_file(node, (struct making){.report = &report}, ret_file);
 }
 
 /* --- deltas --- */

@@ -20,6 +20,7 @@
 #include "home/directory.h"
 #include "home/keys.h"
 #include "home/reserve.h"
+#include "ledger/sift.h"
 #include "node/commitment.h"
 #include "node/peer_info.h"
 #include "node/state.h"
@@ -398,6 +399,10 @@ static struct slice backend_successors(void *context) {
     return slice_of(node->successors, node->successors_bytes);
 }
 
+static bool backend_may_hold(void *context, uint32_t member, uint64_t seq, struct slice bytes) {
+    return ledger_may_hold(((struct node *)context)->ledger, member, seq, bytes);
+}
+
 static enum status open_http(struct node *node) {
     char host[CONFIG_ADDRESS_BYTES], detail[HTTP_DETAIL_BYTES];
     uint16_t port;
@@ -421,6 +426,8 @@ static enum status open_http(struct node *node) {
                                          .open = backend_open,
                                          .certificate = node_certificate,
                                          .certificate_family = node_certificate_family,
+                                         .certificate_report = node_certificate_report,
+                                         .may_hold = backend_may_hold,
                                          .span = node_span,
                                          .delta = node_delta,
                                          .receipt = node_receipt,

@@ -40,17 +40,16 @@ static enum status receipt_find_leaf(struct node *node, const struct hash *batch
     return STATUS_CORRUPT;
 }
 
-/* The signed header is written only if `entry` asks for it. */
-static enum status receipt_find_batch(struct node *node, const struct http_entry *entry, uint64_t *ret_leaf,
-                                      struct writer *ret_header) {
-    struct tip batch = {.member = entry->member, .seq = entry->seq};
+enum status node_find_batch(struct node *node, uint32_t member, uint64_t seq, uint64_t *ret_leaf,
+                            struct writer *ret_header) {
+    struct tip batch = {.member = member, .seq = seq};
     struct slice header, body, contents;
     if (batch.member >= replica_roster(node->replica)->members) return STATUS_UNKNOWN_MEMBER;
     TRY(ledger_read_lane(node->ledger, batch.member, batch.seq, &batch.hash));
     TRY(ledger_read_batch(node->ledger, &batch.hash, &header, &body, &contents));
-    if (entry->is_header) writer_put(ret_header, header.data, header.bytes);
+    if (ret_header != NULL) writer_put(ret_header, header.data, header.bytes);
     TRY(receipt_find_leaf(node, &batch.hash, header, ret_leaf));
-    return entry->is_header ? ledger_check_signature(node->ledger, &batch, writer_slice(ret_header)) : STATUS_OK;
+    return ret_header != NULL ? ledger_check_signature(node->ledger, &batch, writer_slice(ret_header)) : STATUS_OK;
 }
 
 /* The newest checkpoint that a quorum certified, once it is durable here. */
@@ -89,7 +88,7 @@ enum status node_receipt(void *context, const struct http_entry *entry, struct s
     struct writer writer = writer_of(node->pieces, CERTIFICATE_BYTES_MAX);
     replica_status(node->replica, &status);
     if (!status.is_member) return STATUS_NOT_ALLOWED; /* only members can sign */
-    TRY(entry->is_batch ? receipt_find_batch(node, entry, &leaf, &writer)
+    TRY(entry->is_batch ? node_find_batch(node, entry->member, entry->seq, &leaf, entry->is_header ? &writer : NULL)
                         : index_find_verdict(node->index, &entry->question, &leaf));
     TRY(receipt_newest_checkpoint(node, &checkpoint));
     if (leaf >= checkpoint.size) return STATUS_NOT_FINAL;

@@ -348,6 +348,10 @@ enum status node_delta(void *context, struct slice topic, const struct list_span
 /* Keeps the journals of the lists, also during the replay. */
 void node_note_changes(struct node *node, const struct replica_event *event);
 enum status node_certificate_family(void *context, uint64_t leaf, uint64_t first_epoch, struct slice *ret_file);
+enum status node_certificate_report(void *context, const struct http_report *report, struct slice *ret_file);
+/* The leaf of an executed batch. Its signed header is checked and written, unless `ret_header` is NULL. */
+enum status node_find_batch(struct node *node, uint32_t member, uint64_t seq, uint64_t *ret_leaf,
+                            struct writer *ret_header) MUST_USE; /* receipt.c */
 enum status node_receipt(void *context, const struct http_entry *entry, struct slice *ret_receipt,
                          struct slice *ret_entry); /* receipt.c */
 enum status node_snapshot(void *context, struct slice *ret_file);

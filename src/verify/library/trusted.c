@@ -25,6 +25,23 @@ static enum status trusted_open(struct slice genesis, struct slice roster, struc
     roster_of(&ret_trust->genesis, &ret_trust->first);
     if (roster.data != NULL) TRY(roster_file_read(roster, &ret_trust->genesis, &ret_trust->first));
     ret_trust->newest = ret_trust->first;
+    ret_trust->large_since = ret_trust->first.epoch + roster_is_small(&ret_trust->first);
+    return STATUS_OK;
+}
+
+/* As history_follow, but it looks at the size of each roster on the way. */
+static enum status trusted_follow(struct credimus_trust *trust, const struct history *history,
+                                  struct history_work *work) {
+    struct roster *roster = &work->followed;
+    uint64_t large_since = trust->large_since;
+    *roster = trust->newest;
+    if (history->first_epoch > roster->epoch) return STATUS_MISSING;
+    for (struct slice rest = history_lines(history, roster->epoch, UINT64_MAX); rest.bytes > 0;) {
+        TRY(handover_file_next(&rest, &trust->chain, work->fork.scratch, roster));
+        if (roster_is_small(roster)) large_since = roster->epoch + 1;
+    }
+    trust->newest = *roster;
+    trust->large_since = large_since;
     return STATUS_OK;
 }
 
@@ -41,10 +58,8 @@ int credimus_trust_follow(struct credimus_trust *trust, const uint8_t *history, 
     struct writer writer = writer_of(newest->file, sizeof newest->file);
     struct history_work *work = trusted_work_in(scratch, scratch_size);
     if (work == NULL) return (int)STATUS_NO_SPACE;
-    work->followed = trust->newest;
-    const enum status status = history_follow(&read, &trust->chain, work->fork.scratch, &work->followed);
+    const enum status status = trusted_follow(trust, &read, work);
     if (status != STATUS_OK) return (int)status;
-    trust->newest = work->followed;
     if (trust->newest.epoch > 0) roster_file_put(&writer, &trust->chain, &trust->newest);
     newest->epoch = trust->newest.epoch;
     newest->members = roster_heads(&trust->newest);

@@ -11,6 +11,7 @@ struct credimus_trust {
     struct hash chain;
     struct roster first; /* from which histories are compared */
     struct roster newest;
+    uint64_t large_since; /* each epoch from this one to the newest is known to have had at least four members */
 };
 
 /* Gives the fork, in `scratch`, or NULL. STATUS_NO_SPACE; STATUS_MISSING if `ours` begins after the first roster. */

@@ -1,4 +1,4 @@
-verifier_lib = static_library('verifier', 'accuracy.c', 'bound.c', 'checked_table.c', 'entries.c', 'finding.c', 'late_ballots.c',
+verifier_lib = static_library('verifier', 'accuracy.c', 'bound.c', 'checked_table.c', 'entries.c', 'finding.c', 'late_ballots.c', 'logged.c',
   'probability.c', 'receipt.c', 'snapshot.c', 'support.c', 'table.c', 'verify.c',
   include_directories: wing_includes,
   dependencies: [wire_dep])

@@ -101,7 +101,8 @@ static enum status step_state(struct inquiry *inquiry) {
     struct hash leaf;
     TRY(record_state_read(certificate->state, &inquiry->result.state));
     if (inquiry->result.state.height != checkpoint->height) return STATUS_CONFLICT;
-    if (inquiry->result.state.has_topics != certificate->has_topics) return STATUS_CONFLICT;
+    if (inquiry->result.state.has_topics != certificate->has_topics && certificate->claim != CLAIM_REPORT)
+        return STATUS_CONFLICT;
     if (checkpoint->size == 0 || certificate->state_index != checkpoint->size - 1) return STATUS_CONFLICT;
     merkle_leaf(certificate->state, &leaf);
     return merkle_inclusion_check(&leaf, certificate->state_index, checkpoint->size, certificate->state_proof,
@@ -351,6 +352,34 @@ static enum status step_jurors(struct inquiry *inquiry) {
     return verify_jurors(&inquiry->certificate, &result->belief, &result->jurors);
 }
 
+static enum status step_batch(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_REPORT) return STATUS_OK;
+    return logged_check_batch(&inquiry->certificate, &inquiry->chain, &result->checkpoint, &result->report);
+}
+
+/* A later checkpoint makes a report no more recent. Members take no batch from the future, so its own date is the latest it can have. */
+static enum status step_item(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_REPORT) return STATUS_OK;
+    TRY(logged_check_item(&inquiry->certificate, &result->report));
+    result->topic_name = result->report.tell.subject.topic;
+    result->subject = result->report.tell.subject.text;
+    result->as_of_us = num_min_u64(result->state.time_us, result->report.header.wall_us);
+    return STATUS_OK;
+}
+
+static enum status step_author(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_REPORT) return STATUS_OK;
+    return logged_check_author(&inquiry->certificate, inquiry->genesis, inquiry->policy->pinned, &result->checkpoint,
+                               &result->report);
+}
+
+static enum status step_vouched(struct inquiry *inquiry) {
+    return inquiry->result.claim != CLAIM_REPORT || inquiry->result.report.is_vouched ? STATUS_OK : STATUS_MISSING;
+}
+
 static enum status step_list_run(struct slice *rest, struct trie_builder *builder, struct verify_result *result) {
     struct slice texts[TRIE_RUN_MAX] = {0}, subjects[TRIE_RUN_MAX] = {0};
     struct hash keys[TRIE_RUN_MAX];
@@ -397,11 +426,12 @@ static enum status step_more_weight(struct inquiry *inquiry) {
 
 static enum status step_claim(struct inquiry *inquiry) {
     static const enum verify_wanted answers[] = {
-        [CLAIM_LEAF] = WANTED_BELIEF, [CLAIM_SUBJECT] = WANTED_BELIEF, [CLAIM_ABSENCE] = WANTED_ABSENCE,
-        [CLAIM_LIST] = WANTED_LIST,   [CLAIM_TABLE] = WANTED_TABLE,    [CLAIM_CHECK] = WANTED_CHECK};
-    enum verify_wanted wanted = inquiry->policy->wanted;
-    if (wanted == WANTED_VALID || (wanted == WANTED_ANY && inquiry->result.claim != CLAIM_CHECK)) return STATUS_OK;
-    return wanted == answers[inquiry->result.claim] ? STATUS_OK : STATUS_BAD_TYPE;
+        [CLAIM_LEAF] = WANTED_BELIEF,  [CLAIM_SUBJECT] = WANTED_BELIEF, [CLAIM_ABSENCE] = WANTED_ABSENCE,
+        [CLAIM_LIST] = WANTED_LIST,    [CLAIM_TABLE] = WANTED_TABLE,    [CLAIM_CHECK] = WANTED_CHECK,
+        [CLAIM_REPORT] = WANTED_REPORT};
+    enum verify_wanted wanted = inquiry->policy->wanted, found = answers[inquiry->result.claim];
+    if (wanted == WANTED_ANY && found != WANTED_CHECK && found != WANTED_REPORT) return STATUS_OK;
+    return wanted == WANTED_VALID || wanted == found ? STATUS_OK : STATUS_BAD_TYPE;
 }
 
 /* An empty pin, as from an unset variable, matches nothing. */
@@ -418,8 +448,15 @@ static enum status step_same_subject(struct inquiry *inquiry) {
 }
 
 static enum status step_same_question(struct inquiry *inquiry) {
-    size_t bytes = verify_has_belief(&inquiry->result) ? QUESTION_ID_BYTES : 0;
-    return verify_check_pin(inquiry->policy->question, slice_of(inquiry->result.belief.question.bytes, bytes));
+    const struct verify_result *result = &inquiry->result;
+    const bool is_report = result->claim == CLAIM_REPORT;
+    const struct question_id *id = is_report ? &result->report.tell.question : &result->belief.question;
+    return verify_check_pin(inquiry->policy->question,
+                            slice_of(id->bytes, is_report || verify_has_belief(result) ? QUESTION_ID_BYTES : 0));
+}
+
+static enum status step_same_observation(struct inquiry *inquiry) {
+    return verify_check_pin(inquiry->policy->observation, inquiry->result.report.tell.observation);
 }
 
 /* Numbers compare by value: 21.5 equals 21.50. */
@@ -505,6 +542,10 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_TABLE] = step_table,
     [VERIFY_COUNT] = step_count,
     [VERIFY_JURORS] = step_jurors,
+    [VERIFY_BATCH] = step_batch,
+    [VERIFY_ITEM] = step_item,
+    [VERIFY_AUTHOR] = step_author,
+    [VERIFY_VOUCHED] = step_vouched,
     [VERIFY_LIST] = step_list,
     [VERIFY_MORE_HEADS] = step_more_heads,
     [VERIFY_MORE_WEIGHT] = step_more_weight,
@@ -512,6 +553,7 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_SAME_TOPIC] = step_same_topic,
     [VERIFY_SAME_SUBJECT] = step_same_subject,
     [VERIFY_SAME_QUESTION] = step_same_question,
+    [VERIFY_SAME_OBSERVATION] = step_same_observation,
     [VERIFY_OUTCOME] = step_outcome,
     [VERIFY_MARGIN] = step_margin,
     [VERIFY_PROBABILITY] = step_probability,

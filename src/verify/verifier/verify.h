@@ -9,65 +9,73 @@
 #include "quorum/tally.h"
 #include "verifier/checked_table.h"
 #include "verifier/entries.h"
+#include "verifier/logged.h"
 #include "verifier/table.h"
 #include "wire/calibrated.h"
 #include "wire/certificate.h"
 
 /* The steps in order, each relying on the earlier ones: what it establishes, and the message if it fails. */
-#define VERIFY_STEP_TABLE(X)                                                                                         \
-    X(VERSION, "this release knows the certificate's format",                                                        \
-      "its format is newer than this release: upgrade Credimus")                                                     \
-    X(FORM, "the certificate file has its form", "this is not a certificate, or it is damaged")                      \
-    X(REACH, "the handovers begin no later than the roster that is trusted",                                         \
-      "it leaves out early membership changes, so it takes a later roster to check it")                              \
-    X(PINNED, "the certificate is not of an epoch before that of the pinned roster",                                 \
-      "this certificate is older than the roster you trust")                                                         \
-    X(EPOCH, "the handovers lead from the genesis to the members of the last epoch",                                 \
-      "its membership changes can't be traced back to the genesis")                                                  \
-    X(NOTE, "the checkpoint belongs to this chain and epoch and its signatures verify",                              \
-      "its signed checkpoint is not valid for this group")                                                           \
-    X(BASE, "the threshold in the checkpoint is not below the base of its epoch",                                    \
-      "it uses a lower threshold than the group requires")                                                           \
-    X(HEADS, "enough members signed", "too few members signed it")                                                   \
-    X(STATE, "the state record is the last leaf of the log", "its state record is not the one the members signed")   \
-    X(MEMBERS, "the member records are those of the epoch and of the state",                                         \
-      "its list of members is not the one the members signed")                                                       \
-    X(LEVELS, "the threshold is raised when the levels of the members ask for it",                                   \
-      "it was issued during a partition without the raised threshold")                                               \
-    X(PARAMETERS, "the threshold in the checkpoint is the one of the state",                                         \
-      "its parameters are not the ones the members signed")                                                          \
-    X(WEIGHT, "the signers carry enough weight", "its signers do not carry enough weight")                           \
-    X(BELIEF, "the belief, or the calibration, is in the log or in the state",                                       \
-      "this verdict is not in the log the members signed")                                                           \
-    X(CURRENT, "a verdict that can change is taken from the state", "it shows a past verdict as the current one")    \
-    X(TOPIC, "the topic and its terms are in the state", "its topic is not the one the members signed")              \
-    X(COVERS, "the format is the one for the topic's covers", "its format is not the one for its topic")             \
-    X(ENTRY, "the subject's entry is in the topic's list", "its entry is not in the list the members signed")        \
-    X(ABSENCE, "the topic's list has no verdict on the subject, and does not block it",                              \
-      "it does not prove that the subject has no verdict")                                                           \
-    X(TABLE, "the rows are exactly those of the jury's docket", "its rows are not the table the members signed")     \
-    X(COUNT, "the jury's count of cases is in the state", "its count of cases is not the one the members signed")    \
-    X(JURORS, "the voters have their names of that time", "its voters are not the ones the members signed")          \
-    X(LIST, "the entries are exactly those of the topic's list", "its entries are not the list the members signed")  \
-    /* What holds up to here is true whatever the reader asks for; the rest is what the policy insists on. */        \
-    X(MORE_HEADS, "as many members signed as the reader insists on", "fewer members signed than you asked for")      \
-    X(MORE_WEIGHT, "the signers carry as much weight as the reader insists on",                                      \
-      "its signers carry less weight than you asked for")                                                            \
-    X(CLAIM, "it proves the kind of thing that was asked for: a belief, an absence or a list",                       \
-      "it is not the kind of certificate you asked for")                                                             \
-    X(SAME_TOPIC, "it is about the topic that was asked for", "it is not about the topic you asked for")             \
-    X(SAME_SUBJECT, "it is about the subject that was asked for", "it is not about the subject you asked for")       \
-    X(SAME_QUESTION, "it is about the question that was asked for", "it is not about the question you asked for")    \
-    X(OUTCOME, "the question is decided for the expected hypothesis", "it is not decided the way you expected")      \
-    X(MARGIN, "as many liars are tolerated as was asked for", "its margin is smaller than you asked for")            \
-    X(PROBABILITY, "the outcome is as probable as was asked for", "it does not show the probability you asked for")  \
-    X(SUPPORT, "the verdict has the support that was asked for",                                                     \
-      "it does not show a verdict with the support you asked for")                                                   \
-    X(ACCURACY, "the verdict's terms have a track record as good as was asked for",                                  \
-      "it does not show a verdict with the measured accuracy you asked for")                                         \
-    X(ONE_IN, "wrong verdicts are bounded by the odds that were asked for",                                          \
-      "it does not show the bound on wrong verdicts that you asked for")                                             \
-    X(AFTER, "the table begins where it was asked to", "it does not begin at the position you asked for")            \
+#define VERIFY_STEP_TABLE(X)                                                                                                                   \
+    X(VERSION, "this release knows the certificate's format",                                                                                  \
+      "its format is newer than this release: upgrade Credimus")                                                                               \
+    X(FORM, "the certificate file has its form", "this is not a certificate, or it is damaged")                                                \
+    X(REACH, "the handovers begin no later than the roster that is trusted",                                                                   \
+      "it leaves out early membership changes, so it takes a later roster to check it")                                                        \
+    X(PINNED, "the certificate is not of an epoch before that of the pinned roster",                                                           \
+      "this certificate is older than the roster you trust")                                                                                   \
+    X(EPOCH, "the handovers lead from the genesis to the members of the last epoch",                                                           \
+      "its membership changes can't be traced back to the genesis")                                                                            \
+    X(NOTE, "the checkpoint belongs to this chain and epoch and its signatures verify",                                                        \
+      "its signed checkpoint is not valid for this group")                                                                                     \
+    X(BASE, "the threshold in the checkpoint is not below the base of its epoch",                                                              \
+      "it uses a lower threshold than the group requires")                                                                                     \
+    X(HEADS, "enough members signed", "too few members signed it")                                                                             \
+    X(STATE, "the state record is the last leaf of the log", "its state record is not the one the members signed")                             \
+    X(MEMBERS, "the member records are those of the epoch and of the state",                                                                   \
+      "its list of members is not the one the members signed")                                                                                 \
+    X(LEVELS, "the threshold is raised when the levels of the members ask for it",                                                             \
+      "it was issued during a partition without the raised threshold")                                                                         \
+    X(PARAMETERS, "the threshold in the checkpoint is the one of the state",                                                                   \
+      "its parameters are not the ones the members signed")                                                                                    \
+    X(WEIGHT, "the signers carry enough weight", "its signers do not carry enough weight")                                                     \
+    X(BELIEF, "the belief, or the calibration, is in the log or in the state",                                                                 \
+      "this verdict is not in the log the members signed")                                                                                     \
+    X(CURRENT, "a verdict that can change is taken from the state", "it shows a past verdict as the current one")                              \
+    X(TOPIC, "the topic and its terms are in the state", "its topic is not the one the members signed")                                        \
+    X(COVERS, "the format is the one for the topic's covers", "its format is not the one for its topic")                                       \
+    X(ENTRY, "the subject's entry is in the topic's list", "its entry is not in the list the members signed")                                  \
+    X(ABSENCE, "the topic's list has no verdict on the subject, and does not block it",                                                        \
+      "it does not prove that the subject has no verdict")                                                                                     \
+    X(TABLE, "the rows are exactly those of the jury's docket", "its rows are not the table the members signed")                               \
+    X(COUNT, "the jury's count of cases is in the state", "its count of cases is not the one the members signed")                              \
+    X(JURORS, "the voters have their names of that time", "its voters are not the ones the members signed")                                    \
+    X(BATCH, "the report's batch is in the log", "its batch is not in the log the members signed")                                             \
+    X(ITEM, "the report is in that batch", "its report is not in the batch that was logged")                                                   \
+    X(AUTHOR, "the batch is signed by the member who had its place", "its author did not sign it")                                             \
+    X(VOUCHED, "the members who are trusted vouch for the author's key",                                                                       \
+      "its author's key was retired before the roster you trust, and it lacks the proof of that key; get it from a member with the whole log") \
+    X(LIST, "the entries are exactly those of the topic's list", "its entries are not the list the members signed")                            \
+    /* What holds up to here is true whatever the reader asks for; the rest is what the policy insists on. */                                  \
+    X(MORE_HEADS, "as many members signed as the reader insists on", "fewer members signed than you asked for")                                \
+    X(MORE_WEIGHT, "the signers carry as much weight as the reader insists on",                                                                \
+      "its signers carry less weight than you asked for")                                                                                      \
+    X(CLAIM, "it proves the kind of thing that was asked for: a belief, an absence or a list",                                                 \
+      "it is not the kind of certificate you asked for")                                                                                       \
+    X(SAME_TOPIC, "it is about the topic that was asked for", "it is not about the topic you asked for")                                       \
+    X(SAME_SUBJECT, "it is about the subject that was asked for", "it is not about the subject you asked for")                                 \
+    X(SAME_QUESTION, "it is about the question that was asked for", "it is not about the question you asked for")                              \
+    X(SAME_OBSERVATION, "it is about the observation that was asked for",                                                                      \
+      "it is not about the observation you asked for")                                                                                         \
+    X(OUTCOME, "the question is decided for the expected hypothesis", "it is not decided the way you expected")                                \
+    X(MARGIN, "as many liars are tolerated as was asked for", "its margin is smaller than you asked for")                                      \
+    X(PROBABILITY, "the outcome is as probable as was asked for", "it does not show the probability you asked for")                            \
+    X(SUPPORT, "the verdict has the support that was asked for",                                                                               \
+      "it does not show a verdict with the support you asked for")                                                                             \
+    X(ACCURACY, "the verdict's terms have a track record as good as was asked for",                                                            \
+      "it does not show a verdict with the measured accuracy you asked for")                                                                   \
+    X(ONE_IN, "wrong verdicts are bounded by the odds that were asked for",                                                                    \
+      "it does not show the bound on wrong verdicts that you asked for")                                                                       \
+    X(AFTER, "the table begins where it was asked to", "it does not begin at the position you asked for")                                      \
     X(AGE, "it is as recent as was asked for", "it is older than you allow")
 
 enum verify_step {
@@ -81,7 +89,7 @@ enum verify_step {
 static inline bool verify_step_is_policy(enum verify_step step) { return step > VERIFY_LIST && step < VERIFY_DONE; }
 /* Whether it means that this reader can't tell if the certificate is valid. */
 static inline bool verify_step_is_unchecked(enum verify_step step) {
-    return step == VERIFY_VERSION || step == VERIFY_REACH;
+    return step == VERIFY_VERSION || step == VERIFY_REACH || step == VERIFY_VOUCHED;
 }
 
 /* What the step establishes, a sentence without a final full stop. Static storage, never NULL. */
@@ -90,7 +98,7 @@ const char *verify_step_text(enum verify_step step);
 const char *verify_step_fault(enum verify_step step);
 
 /* A list, a table or an absence passes only for a reader who is ready for one. A spot check's promise is another than that of a jury's
- * verdicts, so not even WANTED_ANY takes one. WANTED_VALID is for describing whatever is valid. */
+ * verdicts, and a report is one member's word, so not even WANTED_ANY takes those. WANTED_VALID is for describing whatever is valid. */
 enum verify_wanted {
     WANTED_BELIEF,
     WANTED_ABSENCE,
@@ -98,6 +106,7 @@ enum verify_wanted {
     WANTED_ANY,
     WANTED_TABLE,
     WANTED_CHECK,
+    WANTED_REPORT,
     WANTED_VALID
 };
 
@@ -120,13 +129,14 @@ struct verify_policy {
     /* Each is compared byte by byte, unless its data is NULL. */
     struct slice topic;
     struct slice subject;
-    struct slice question;   /* its id */
-    uint32_t min_support;    /* above 0, only a decided question passes */
-    uint32_t min_accuracy;   /* the least bound of its track record (verifier/accuracy.h); likewise */
-    uint64_t not_before_us;  /* the least as_of_us */
-    uint32_t one_in;         /* above 0, only a verdict or a table with this bound or a better one passes */
-    bool allows_independent; /* that bound may rest on the claim that the evidence is independent */
-    struct slice after;      /* the position at which a table must begin, unless its data is NULL */
+    struct slice question;    /* its id */
+    struct slice observation; /* of a report */
+    uint32_t min_support;     /* above 0, only a decided question passes */
+    uint32_t min_accuracy;    /* the least bound of its track record (verifier/accuracy.h); likewise */
+    uint64_t not_before_us;   /* the least as_of_us */
+    uint32_t one_in;          /* above 0, only a verdict or a table with this bound or a better one passes */
+    bool allows_independent;  /* that bound may rest on the claim that the evidence is independent */
+    struct slice after;       /* the position at which a table must begin, unless its data is NULL */
 };
 
 struct verify_result {
@@ -160,7 +170,8 @@ struct verify_result {
     struct list_entry entry;
     struct verified_table table;
     struct verified_check check; /* a spot check has this, and parts of the table */
-    struct slice jurors;         /* of a case from an earlier epoch, for roll_read; empty: not known */
+    struct logged_report report;
+    struct slice jurors; /* of a case from an earlier epoch, for roll_read; empty: not known */
 };
 
 /* Whether `belief` is set. Not for a snapshot's result. */
@@ -195,7 +206,7 @@ static inline struct track_record verify_track_record(const struct record_belief
  * - STATUS_BELOW_THRESHOLD (BASE, HEADS, LEVELS, MORE_HEADS), STATUS_BELOW_WEIGHT;
  * - STATUS_BAD_PROOF if a record is not under its root, STATUS_CONFLICT if two parts disagree;
  * - STATUS_BAD_TYPE for the wrong kind of claim (BELIEF, CLAIM), STATUS_WRONG_OUTCOME (SAME_TOPIC to AFTER);
- * - STATUS_VERSION (VERSION), STATUS_MISSING (REACH), STATUS_STALE (CURRENT, AGE);
+ * - STATUS_VERSION (VERSION), STATUS_MISSING (REACH, VOUCHED), STATUS_STALE (CURRENT, AGE);
  * - STATUS_BAD_VALUE for an invalid threshold in the policy (MORE_HEADS). */
 enum status verify_certificate(struct slice file, const struct genesis *genesis, const struct verify_policy *policy,
                                uint8_t *scratch, size_t scratch_bytes, struct verify_result *ret_result,

@@ -1,0 +1,70 @@
+// What the proof of one report says, for a file that was received and for a row of a question's reports.
+import { button, download, hint, html, theirs } from './dom.js';
+import { batchNumber, figure, sentence, timeOf } from './format.js';
+import { want } from './group.js';
+import { fetchAndCheck, signedCheck, trust } from './trust.js';
+import { toHex } from './verify.js';
+
+/** @import { Child } from './dom.js' */
+/** @import { Report } from './model.js' */
+/** @import { Check } from './trust.js' */
+
+export const PROVEN_LIMIT = 'This shows that the report was sent and logged. It does not show that it is true, or that it counted.';
+
+/** @param {bigint} quanta */
+const natsOf = (quanta) => Number(quanta) / 1e9;
+
+/** @param {{said: bigint | bigint[]}} report @returns {Record<string, Child>} */
+function valuesOf({ said }) {
+  if (!Array.isArray(said)) return { Value: `${said}, which is a ballot, or a number without its decimal point` };
+  return { [said.length === 1 ? 'Log-likelihood ratio' : 'Log-likelihoods']: `${said.map(natsOf).join(', ')} nats` };
+}
+
+/** @param {any} report @returns {Record<string, Child>} */
+export const provenFacts = (report) => ({
+  Proves: 'One member’s report, which is no verdict', Author: theirs(report.name), Question: html('code', {}, report.question),
+  Observation: theirs(report.observation), Topic: report.about?.topic, Subject: report.about && theirs(report.about.subject), ...valuesOf(report),
+  'Hash of its content': report.content && html('code', {}, toHex(report.content)),
+  'Signed clock': `Its batch ${batchNumber(Number(report.seq))} of ${timeOf(Number(report.wallUs) / 1000)}${report.deps.map(({ member, seq }, i) =>
+    `, ${i === 0 ? 'after batch ' : ''}${batchNumber(Number(seq))} of place ${member}`).join('')}`,
+  'In the log': `Item ${figure(Number(report.itemIndex))} of the batch at leaf ${figure(Number(report.logIndex))}`,
+});
+
+/** Whether the row shows what was signed. A ballot or a number is shown in the question's terms, which the proof lacks.
+ *  @type {(shown: Report, report: any) => boolean} */
+function isAsShown({ member, observation, llr, loglik }, report) {
+  const logs = loglik ?? (llr === null ? [] : [llr]);
+  const signed = Array.isArray(report.said) ? report.said.map(natsOf) : [];
+  return member === report.author && observation === report.observation && logs.join() === signed.join();
+}
+
+/** The proofs that were asked for. A result is kept only for the row and the trust settings that it was made with. */
+export class Proofs {
+  /** @type {Map<string, Check>} */
+  #checks = new Map();
+
+  /** @type {(key: string, question: string, shown: Report) => Promise<void>} */
+  async #check(key, question, shown) {
+    /** @type {(result: any) => Check} */
+    const conclude = (result) => {
+      if (!isAsShown(shown, result.report)) return { state: 'bad', says: 'What this member shows differs from what was signed.' };
+      return { ...signedCheck(result, 'its batch into the log'), result };
+    };
+    this.#checks.set(key, { state: 'wait', says: 'Checking the proof…' });
+    want('redraw');
+    this.#checks.set(key, await fetchAndCheck(shown.proof, { claim: 'report', question }, conclude)
+      .catch((error) => ({ state: 'none', says: sentence(error.message) })));
+    want('redraw');
+  }
+
+  /** @type {(question: string, shown: Report) => Child} */
+  of(question, shown) {
+    if (!shown.proof || !shown.executed) return null;
+    const key = JSON.stringify([shown, trust.generation]);
+    const { state = 'none', says, bytes, result } = this.#checks.get(key) ?? {};
+    if (state === 'none') return hint(says && `${says} `, button('Check its proof', () => this.#check(key, question, shown), { class: 'link' }));
+    if (!result) return html('p', { class: state === 'bad' ? 'notice bad' : 'hint', role: state === 'bad' ? 'alert' : null }, says);
+    return hint(`✓ Signed by `, theirs(result.report.name), `. ${says} `, !Array.isArray(result.report.said) && `The signed value is ${result.report.said}. `,
+      button('Download the proof', () => download('report.cert', bytes), { class: 'link' }));
+  }
+}
