@@ -58,6 +58,7 @@ fuzz_targets = {
   'fuzz_notice': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_proof': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [wire_dep]},
   'fuzz_record': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [wire_dep]},
+  'fuzz_report': {'sources': [], 'dependencies': [library_dep]},
   'fuzz_replica': {'sources': ['replica_mutate.c', 'replica_world.c', '../tests/scenario/signature_memo.c'],
     'dependencies': [replica_dep, ledger_dep],
     'link_args': ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign']},

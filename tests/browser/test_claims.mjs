@@ -45,6 +45,15 @@ for (const one of claims.checks)
     assert.deepEqual(['belief', 'table', 'spot_check'].map((claim) => shortfallOf(result, { claim, topic: 'fraud' }) === null), [false, false, true]);
   });
 
+for (const one of claims.reports)
+  test(`${one.about}: ${one.answer}`, async () => {
+    assert.equal((await judge({ ...one, demand: { claim: 'report', ...one.demand } }))[0], one.answer);
+    if (one.answer !== 'holds') return;
+    assert.equal((await judge({ ...one, demand: { claim: 'report', author: one.name } }))[0], 'holds');
+    assert.equal((await judge({ ...one, demand: { claim: 'report', author: 'north' } }))[0], 'unexpected');
+    assert.equal((await judge({ ...one, demand: {} }))[0], 'unexpected');
+  });
+
 const resultOf = async (file) => (await verifyCertificate(new TextEncoder().encode(file), genesis)).result;
 
 for (const { about, file, listing, probes } of claims.cases.filter((one) => one.listing))

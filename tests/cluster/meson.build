@@ -53,6 +53,7 @@ foreach name, arguments : {
   'canary': [],
   'clone': [],
   'contents': [],
+  'report_proofs': [],
   'combine': [],
   'spot_check': [],
   'spot_finish': [],

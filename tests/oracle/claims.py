@@ -17,6 +17,7 @@ from typing import Any
 import cbor
 import checks
 import dockets
+import reports
 from topics import DAY_US, TIME_US, Group, array, belief, id_of, lines
 
 BAD, GOOD, DISPUTED, UNKNOWN = "192.0.2.1", "good.example", "disputed.example", "192.0.2.99"
@@ -396,4 +397,5 @@ if __name__ == "__main__":
     cases += [*covered_lists(), *covered_absences(), *witnessed_subjects(), *promises(), *capped_pools()]
     tables = [*dockets.vectors(), *checks.late_vectors()]
     claims = {"genesis": GROUP.genesis, "cases": cases, "dockets": tables, "checks": checks.vectors()}
+    claims |= {"reports": reports.vectors(), "misbehaviour": [*reports.misbehaviour()]}
     Path(sys.argv[1]).write_text(json.dumps(claims), encoding="utf-8")

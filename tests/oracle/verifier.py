@@ -12,6 +12,7 @@ from fractions import Fraction
 from math import ceil
 from typing import Any
 
+import cbor
 import covers
 import group_check
 import readers
@@ -114,6 +115,7 @@ class Roster:
     places: int
     members: dict[int, list[Any]]  # name and key, by place
     rules: int
+    founders: "Roster | None" = None  # of a roster that is trusted in their place
 
     @property
     def quorum(self) -> int:
@@ -143,7 +145,7 @@ def trust(genesis_json: str, roster_file: str | None = None) -> Roster:
         return first
     lines = Lines(roster_file.encode())
     demand(lines.line() == "credimus/roster/1" and digest(lines.take("chain")) == first.chain, "a roster of this chain")
-    return roster_after(first, unbase64(lines.take("roster")))
+    return replace(roster_after(first, unbase64(lines.take("roster"))), founders=first)
 
 
 def root_after(peaks: list[bytes], count: int, leaves: Iterable[bytes]) -> bytes:
@@ -192,16 +194,17 @@ class Signed:
     calls: tuple[bytes, list[tuple[str, list[str]]]] | None  # where they begin; jurors, each with their ballots
     rows: list[str]  # of a spot check
     boxes: list[bytes]
+    handovers: list[bytes]
 
 
-def last_roster(lines: Lines, version: int, trusted: Roster) -> Roster:
-    first = number(lines.take("first-epoch")) if version > 1 and lines.has("first-epoch") else None
+def last_roster(lines: Lines, version: int, trusted: Roster) -> tuple[Roster, list[bytes]]:
+    first = number(lines.take("first-epoch")) if 1 < version < 7 and lines.has("first-epoch") else None
     handovers, known = [unbase64(text) for text in lines.all("handover")], trusted.epoch - (first or 0)
     demand(first != 0 and all(handovers) and (version > 1 or len(handovers) <= 256), "the lines of handovers")
     if known < 0:
         raise NotChecked("a later roster")
     demand(known <= len(handovers), "step 1")
-    return functools.reduce(handover, handovers[known:], trusted)
+    return functools.reduce(handover, handovers[known:], trusted), handovers
 
 
 def note(text: str, roster: Roster) -> tuple[list[str], int, bytes, int, Fraction]:
@@ -232,8 +235,8 @@ def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
     state_data, index = unbase64(lines.take("state")), number(lines.take("state-index"))
     proof = [digest(text) for text in lines.all("state-proof")]
     parameters_data, members_data = unbase64(lines.take("parameters")), [*map(unbase64, lines.all("member"))]
-    roster = last_roster(lines, version, trusted)
-    later, entries = ([*map(unbase64, lines.all("later"))], lines.all("entry")) if version > 1 else ([], [])
+    roster, handovers = last_roster(lines, version, trusted)
+    later, entries = ([*map(unbase64, lines.all("later"))], lines.all("entry")) if 1 < version < 7 else ([], [])
     has_table, calls = version == 5 or (version == 4 and lines.has("after")), None
     table = (number(lines.take("after")), digest(lines.take("after-hash")), lines.all("case")) if has_table else None
     if version == 5:
@@ -245,7 +248,8 @@ def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
 
     state, parameters = records.read(state_data, 13), records.read(parameters_data, 16)
     demand(len(state_data) <= 512 and (len(state) == 7 or state[9] <= state[3]), "a state record")
-    demand((version > 1) == (len(state) > 7) and state[1] == height and index == size - 1, "step 5")
+    demand(version == 7 or (version > 1) == (len(state) > 7), "step 5")
+    demand(state[1] == height and index == size - 1, "step 5")
     demand(readers.walk(leaf(state_data), index, size, proof) == root, "step 5")
 
     members = [records.read(data, 15) for data in members_data]
@@ -254,7 +258,7 @@ def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
     demand(leaf(parameters_data) == state[6] and (parameters[4] or [0])[0] <= height, "step 6")
     demand(records.threshold(parameters[1:3]) and Fraction(*parameters[1:3]) == share, "step 6")
     check_signers(roster, members, signers, share)
-    return Signed(roster, signers, size, root, state, later, entries, table, calls, rows, boxes)
+    return Signed(roster, signers, size, root, state, later, entries, table, calls, rows, boxes, handovers)
 
 
 # Topics and entries
@@ -337,11 +341,12 @@ def entry_in(topic: Topic, subject: str, text: str, path: Path) -> Entry:
 
 @dataclass(frozen=True)
 class Claim:
-    kind: str  # question, calibration, subject, absence, list, table or spot check
+    kind: str  # question, calibration, subject, absence, list, table, spot check or report
     signed: Signed
     belief: list[Any] = field(default_factory=list)
     topic: Topic | None = None
     subject: str | None = None
+    author: str | None = None
     entries: dict[str, Entry] = field(default_factory=dict)  # all of a list, or those that are shown
     caseload: list[int] | None = None  # pending, lapsed, and sealed after a table
     late: list[Any] | None = None  # each roll call's number of ballots, and how many may lack late ones
@@ -569,9 +574,42 @@ def a_spot_check(lines: Lines, roster: Roster) -> Claim:
     return Claim("spot check", signed, topic=jury)
 
 
+def author_of(header: bytes, signed: Signed, trusted: Roster, proof: list[bytes]) -> str:
+    _, place, seq, *_ = cbor.decode(cbor.decode(header).value[2])
+    before = signed.handovers[: seq >> 32]
+    roster = functools.reduce(handover, before, trusted.founders or trusted)
+    demand(roster.epoch == seq >> 32 and place in roster.members, "the author's epoch")
+    readers.read_header(header, roster.members, roster.chain)
+    if proof:
+        demand(before, "a roster-proof of the founders")
+        _, checkpoint, _, _, record, _ = records.read(before[-1], 21)
+        demand(readers.walk(leaf(record), checkpoint[1] - 2, signed.size, proof) == signed.root, "the roster-proof")
+    elif 0 < roster.epoch <= trusted.epoch and trusted.members.get(place) != roster.members[place]:
+        raise NotChecked("the proof of a retired key")
+    return str(roster.members[place][0])
+
+
+def a_report(lines: Lines, roster: Roster) -> Claim:
+    item, item_index = unbase64(lines.take("item")), number(lines.take("item-index"))
+    item_proof, header = [*map(digest, lines.all("item-proof"))], unbase64(lines.take("header"))
+    index, proof = number(lines.take("index")), [*map(digest, lines.all("proof"))]
+    roster_proof, signed = [*map(digest, lines.all("roster-proof"))], signed_state(lines, 7, roster)
+    leaves = header[:-64] + bytes(64), header
+    demand(signed.root in (readers.walk(leaf(one), index, signed.size, proof) for one in leaves), "the header's proof")
+    *_, items_root, count, _ = cbor.decode(cbor.decode(header).value[2])
+    demand(readers.walk(leaf(item), item_index, count, item_proof) == items_root, "the item's proof")
+    tell, end = cbor.take(item, 0)
+    demand(tell[0] == 2 and end == len(item), "a tell")
+    logs = tell[3] + [0] * (len(tell[3]) == 1) if isinstance(tell[3], list) else [0]
+    demand(max(logs) - min(logs) <= 50 * 10**9, "the limit of a report")
+    return Claim("report", signed, author=author_of(header, signed, roster, roster_proof))
+
+
 def certificate(lines: Lines, roster: Roster) -> Claim:
     """Checks all but the entries of a list."""
-    version = lines.version("certificate", 6)
+    version = lines.version("certificate", 7)
+    if version == 7:
+        return a_report(lines, roster)
     if version == 6:
         return a_spot_check(lines, roster)
     if version != 3 and lines.has("belief"):

@@ -19,6 +19,7 @@ from credimus import (
     verify_absence,
     verify_blocklist,
     verify_list,
+    verify_report,
     verify_spot_check,
     verify_table,
 )
@@ -40,6 +41,31 @@ def judge(case: dict[str, Any], claim: str = "belief", not_before_us: int = 0, *
     with tempfile.NamedTemporaryFile(buffering=0) as file:
         file.write(case["file"].encode())
         return function(file.name, GENESIS, roster=roster, max_age=max_age, **pins)
+
+
+class Reports(unittest.TestCase):
+    def test_each_report_gets_its_answer(self) -> None:
+        for case in CLAIMS["reports"]:
+            with self.subTest(case["about"]):
+                files, pins = (case["file"].encode(), GENESIS), case["demand"]
+                roster = case["roster"] and case["roster"].encode()
+                if case["answer"] in FAILURES:
+                    self.assertRaises(FAILURES[case["answer"]], verify_report, *files, roster=roster, **pins)
+                else:
+                    self.assertEqual(verify_report(*files, roster=roster, **pins).name, case["name"])
+
+    def test_a_report_has_what_was_signed_and_is_no_verdict(self) -> None:
+        heat, flow, level, vote = (case["file"].encode() for case in CLAIMS["reports"][:4])
+        report = verify_report(heat, GENESIS, author="east", content=b"a reading")
+        self.assertEqual((report.loglik, report.value, report.observed_us, report.clock.seq), ((7,), None, 5, 2))
+        self.assertEqual([(dep.member, dep.seq) for dep in report.clock.deps], [(0, 9), (2, 2**32 + 4)])
+        self.assertEqual(verify_report(flow, GENESIS).loglik, (Decimal("-1e-9"), 0, -3))
+        self.assertEqual(verify_report(level, GENESIS).value, -215)
+        ballot = verify_report(vote, GENESIS)
+        self.assertEqual((ballot.topic, ballot.subject, ballot.odds, ballot.item_index), ("fraud", "case 7", 40, 4))
+        for pins in {"author": "west"}, {"author": ""}, {"content": b""}, {"question": ""}, {"observation": ""}:
+            self.assertRaises(UnexpectedVerdict, verify_report, heat, GENESIS, **pins)
+        self.assertRaises(UnexpectedVerdict, verify, heat, GENESIS)
 
 
 class Claims(unittest.TestCase):

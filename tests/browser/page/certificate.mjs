@@ -116,6 +116,23 @@ const drop = (page, name, text) => page.evaluate(([fileName, content]) => {
   document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
 }, [name, text]);
 
+pageTest('a report has a proof, which a row that differs from it fails', async (page) => {
+  await load(page, linkTo('decided'));
+  await press(page, 'Check its proof');
+  await see(page, '#reports', /✓ Signed by m\d\. \d of 8 members signed its batch into the log/);
+  await shot(page, 'report-proof');
+  assert.equal((await downloadAndRun(page, 'Download the proof', 'verify', '--report')).question, world.asked.decided);
+  const { evidence: [{ proof }] } = await api(`questions/${world.asked.decided}/evidence`);
+  await drop(page, 'report.cert', await (await fetchPatiently(world.url + proof)).text());
+  await see(page, '#claim', /ProvesOne member’s report, which is no verdict.*sent and logged/);
+  await shot(page, 'received-report');
+  await edit(page, `questions/${world.asked.decided}/evidence*`, ({ evidence }) => evidence.forEach((one) => Object.assign(one, { llr: 9, loglik: null })));
+  await load(page, linkTo('decided'));
+  await page.reload();
+  await press(page, 'Check its proof');
+  await see(page, '#reports .notice.bad', 'differs from what was signed');
+});
+
 pageTest('a certificate that is dropped on the page is checked, and says what it proves', async (page) => {
   const read = async (path) => (await fetchPatiently(`${world.url}/v1/${path}`)).text();
   const verdict = await read(`certificates/${world.asked.decided}`);

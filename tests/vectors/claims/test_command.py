@@ -67,6 +67,37 @@ class Command(unittest.TestCase):
                     subjects = [subject for subject, top, _, disputed in case["entries"] if top == 0 and not disputed]
                     self.assertEqual(listed(done.stdout), sorted(filter(str.isascii, subjects)))
 
+    def test_each_report_gets_its_answer(self) -> None:
+        for case in CLAIMS["reports"]:
+            with self.subTest(case["about"]):
+                options = ["--roster", self.save("roster", case["roster"])] if case["roster"] else []
+                options += [part for name, value in case["demand"].items() for part in (f"--{name}", value)]
+                done, (code, word) = self.verify(case["file"], "--report", *options), ANSWERS[case["answer"]]
+                self.assertEqual((done.returncode, done.stdout == ""), (code, code != 0), done.stderr)
+                self.assertIn(word or f"a report by {case['name']} ", done.stderr + done.stdout)
+
+    def test_a_report_never_passes_for_a_verdict(self) -> None:
+        report = CLAIMS["reports"][0]
+        for options in [], ["--question", report["demand"]["question"]], ["--min-margin", "0"], ["--one-in", "2"]:
+            done = self.verify(report["file"], *options)
+            self.assertEqual((done.returncode, done.stdout), (3, ""))
+            self.assertIn("it is no verdict", done.stderr)
+        for options in ["--expect", "yes"], ["--one-in", "2"], ["--format", "csv"], ["--spot-check"]:
+            self.assertEqual(self.verify(report["file"], "--report", *options).returncode, 2)
+
+    def test_a_report_is_held_to_its_author_content_and_age(self) -> None:
+        file, right = CLAIMS["reports"][0]["file"], self.save("right", "a reading")
+        for code, options in [
+            (0, ["--author", "east", "--content", right]), (3, ["--author", "eas"]), (3, ["--max-age", "1d"]),
+            (3, ["--content", self.save("wrong", "a reading\n")]), (3, ["--content", self.save("long", "x" * 70000)]),
+            (2, ["--content", f"{right}.missing"]), (3, ["--topic", "threats"]),
+        ]:  # fmt: skip
+            self.assertEqual(self.verify(file, "--report", *options).returncode, code, options)
+        self.assertEqual(self.verify(SUBJECT, "--content", right).returncode, 2)
+        said = json.loads(self.verify(file, "--report", "--json").stdout)
+        self.assertEqual((said["loglik"], said["author"], said["log_index"], said["item_index"]), (["7"], 1, 1, 0))
+        self.assertEqual([(dep["member"], dep["seq"]) for dep in said["clock"]["deps"]], [(0, 9), (2, 2**32 + 4)])
+
     def test_each_case_and_table_gets_its_answer(self) -> None:
         for case in CLAIMS["dockets"]:
             with self.subTest(case["about"]):

@@ -88,6 +88,15 @@ class Page(unittest.TestCase):
             answer, _ = answer_to(case["file"].encode(), verifier.trust(claims["genesis"]))
             self.assertEqual(answer, "valid" if case["answer"] == "holds" else "invalid", case["about"])
 
+    def test_each_report_gets_its_answer(self) -> None:
+        claims = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
+        for case in claims["reports"]:
+            with self.subTest(case["about"]):
+                answer, claim = answer_to(case["file"].encode(), verifier.trust(claims["genesis"], case["roster"]))
+                self.assertEqual(answer, {"holds": "valid", "unexpected": "valid"}.get(case["answer"], case["answer"]))
+                if case["answer"] == "holds":
+                    self.assertEqual(claim.author, case["name"])
+
     def test_the_examples_are_the_files(self) -> None:
         shown = re.findall(r"(?m)^`([a-z]+\.(?:cert|delta))` .*\n\n((?:    .*\n|\n)+)", PAGE)
         self.assertEqual({name for name, _ in shown}, FILES.keys() - {"README.md", "genesis.json"})
