@@ -22,14 +22,17 @@ def main(reports: int = 1_000_000, batch: int = 4000) -> None:
         question = author.ask(title="many", hypotheses=["yes", "no"], mode="pool", cap=1000, decide_at=10000)
         seqs = []
         for first in range(0, reports, batch):
-            lines = [{"question": question, "observation": f"reading {i}", "llr": "0.000001"} for i in range(first, first + batch)]
+            lines = [
+                {"question": question, "observation": f"r{i}", "llr": "0.000001"}
+                for i in range(first, first + batch)
+            ]
             seqs.append(author.tell_lines(lines, "committed")["seq"])
         cluster.settle()
         connection, chance, start = reader.connection(), random.Random(1), f"/v1/certificates/{question}"
         for _ in range(ROUNDS):
             for way, path in {
                 "the proof, by its link": f"{start}/report?author=3&seq={chance.choice(seqs)}&index=0",
-                "the proof, by its observation": f"{start}/report?author=3&observation=reading%20{chance.randrange(reports)}",
+                "the proof, by its observation": f"{start}/report?author=3&observation=r{chance.randrange(reports)}",
                 "the question's certificate": start,
             }.items():
                 time.sleep(0.1)  # A caller's share of the member's time is not what is measured.

@@ -1209,10 +1209,10 @@ export function smallGroup(members) {
 function resultOf(found) {
   const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null, entry = null, table = null } = found;
   return {
-    checkpoint, state, roster, needed, belief, members, topic, entries, entry, table, check: found.check ?? null, report: found.report ?? null,
+    checkpoint, state, roster, needed, belief, members, topic, entries, entry, table, check: found.check ?? null, report: found.report,
     assurance: assuranceOf(found),
     claim: belief && !table ? 'belief' : file.claim,
-    subject: table ? null : file.absent ?? belief?.subject ?? found.report?.about?.subject ?? null,
+    subject: table ? null : file.absent ?? belief?.subject ?? null,
     asOfUs: asOfUs(found),
     signers: [...signers].sort((a, b) => a - b).map((member) => roster.places[member].name),
     isVerdict: belief?.kind === 12n,
@@ -1221,7 +1221,7 @@ function resultOf(found) {
 }
 
 const namesOf = ({ belief, topic, subject, check, report }) => (report
-  ? { topic: report.about?.topic ?? null, subject, question: report.question, observation: report.observation, author: report.name }
+  ? { topic: report.about?.topic ?? null, subject: report.about?.subject ?? null, question: report.question, observation: report.observation, author: report.name }
   : { topic: topic?.name ?? (check ?? belief).topic, subject, question: belief && toHex(belief.question) });
 const supportOf = ({ belief }) => (belief?.status === 1n ? Number(belief.support) : 0);
 

@@ -1,4 +1,4 @@
-"""Real members prove single reports: by name and by link, after an erasure and a new key, and as far as they have the history."""
+"""Real members prove single reports: after an erasure and a new key too, as far as they have the history."""
 
 import json
 import signal
@@ -22,7 +22,9 @@ def saved(member: Member, question: str, author: str, observation: str, *more: s
 
 
 def verified(cluster: Cluster, path: str, *more: str, trust: str | None = None) -> dict[str, Any]:
-    said: dict[str, Any] = json.loads(cluster.run("verify", path, "--genesis", trust or cluster.genesis, "--report", "--json", *more))
+    said: dict[str, Any] = json.loads(
+        cluster.run("verify", path, "--genesis", trust or cluster.genesis, "--report", "--json", *more)
+    )
     return said
 
 
@@ -43,7 +45,13 @@ def each_link_proves_its_row(cluster: Cluster, question: str) -> None:
         path.write_bytes(cluster.members[2].get(row["proof"]))
         said = verified(cluster, str(path), "--question", question, "--author", row["name"])
         shown = row["observation"], row["llr"], row["seq"], row["index"], row["content"]
-        assert (said["observation"], float(said["loglik"][0]), said["clock"]["seq"], said["item_index"], said["content"]) == shown
+        assert (
+            said["observation"],
+            float(said["loglik"][0]),
+            said["clock"]["seq"],
+            said["item_index"],
+            said["content"],
+        ) == shown
 
 
 def the_newest_is_the_default(cluster: Cluster, question: str, first_seq: int) -> None:
@@ -51,25 +59,38 @@ def the_newest_is_the_default(cluster: Cluster, question: str, first_seq: int) -
     newest = verified(cluster, saved(member, question, "m1", "flow"))
     replaced = verified(cluster, saved(member, question, "1", "flow", "--seq", str(first_seq)))
     assert (replaced["loglik"], newest["loglik"]) == (["1"], ["-0.25"]) and replaced["log_index"] < newest["log_index"]
-    assert "no verdict" in cluster.run("verify", saved(member, question, "m1", "flow"), "--genesis", cluster.genesis, expect=3)
+    assert "no verdict" in cluster.run(
+        "verify", saved(member, question, "m1", "flow"), "--genesis", cluster.genesis, expect=3
+    )
 
 
 def mistakes_are_named(cluster: Cluster, question: str, other: str, seq: int) -> None:
     member = cluster.members[0]
     for query, error in {
-        "author=1&observation=flo": "UNKNOWN_OBSERVATION", "author=2&observation=flow": "UNKNOWN_OBSERVATION",
-        "author=1&observation=filler%201": "UNKNOWN_OBSERVATION", f"author=1&seq={seq}&index=1": "UNKNOWN_OBSERVATION",
-        f"author=1&seq={seq}&index=65535": "UNKNOWN_OBSERVATION", "author=1&seq=99999&index=0": "UNKNOWN_OBSERVATION",
-        "author=9&observation=flow": "UNKNOWN_MEMBER", "observation=flow": "MISSING", "author=1": "MISSING",
-        "author=1&index=0": "MISSING", "author=1&observation=": "BAD_VALUE", f"author=1&observation={'x' * 129}": "BAD_VALUE",
+        "author=1&observation=flo": "UNKNOWN_OBSERVATION",
+        "author=2&observation=flow": "UNKNOWN_OBSERVATION",
+        "author=1&observation=filler%201": "UNKNOWN_OBSERVATION",
+        f"author=1&seq={seq}&index=1": "UNKNOWN_OBSERVATION",
+        f"author=1&seq={seq}&index=65535": "UNKNOWN_OBSERVATION",
+        "author=1&seq=99999&index=0": "UNKNOWN_OBSERVATION",
+        "author=9&observation=flow": "UNKNOWN_MEMBER",
+        "observation=flow": "MISSING",
+        "author=1": "MISSING",
+        "author=1&index=0": "MISSING",
+        "author=1&observation=": "BAD_VALUE",
+        f"author=1&observation={'x' * 129}": "BAD_VALUE",
         "author=1&seq=0&index=0": "BAD_VALUE",
-    }.items():  # fmt: skip
+    }.items():
         assert refusal(member, question, query)[0] == error, (query, refusal(member, question, query))
     assert refusal(member, "0" * 32, "author=1&observation=flow")[0] == "UNKNOWN_QUESTION"
     assert verified(cluster, saved(member, other, "m1", "filler 599"))["item_index"] == 600
     start = "certificate", member.directory, question, "-o", str(Path(cluster.directory, "none.cert"))
     assert "no member" in cluster.run(*start, "--report", "m9", "--observation", "flow", expect=1)
-    for options in ["--report", "m1"], ["--observation", "flow"], ["--report", "m1", "--observation", "flow", "--ballots"]:
+    for options in (
+        ["--report", "m1"],
+        ["--observation", "flow"],
+        ["--report", "m1", "--observation", "flow", "--ballots"],
+    ):
         cluster.run(*start, *options, expect=2)
     assert not Path(start[-1]).exists()
 
@@ -96,7 +117,9 @@ def retired_keys_stay_the_authors(cluster: Cluster, question: str) -> None:
         in_epoch(cluster, cluster.members, epoch)
         handed_over(cluster, cluster.members, epoch)
         tell = {"question": question, "observation": f"epoch {epoch}", "llr": "0.1"}
-        cluster.wait_until(lambda tell=tell: author.post("/v1/evidence?ack=final", tell), "it reports under its new key")
+        cluster.wait_until(
+            lambda tell=tell: author.post("/v1/evidence?ack=final", tell), "it reports under its new key"
+        )
         keys[tell["observation"]] = cluster.run("key", "show", f"{author.directory}/key").strip()
     cluster.settle()
     cluster.run("roster", "save", author.directory, "--with-genesis", "-o", trust)

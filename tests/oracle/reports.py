@@ -59,7 +59,9 @@ KINDS = (
 )  # fmt: skip
 BY_EAST = Batch(1, 2, KINDS, SEEDS[1])
 OF_OLD_RULES = Batch(1, 3, (tell("heat"),), SEEDS[1], has_signed_leaf=True)
-BY_WEST, BY_HARBOUR, BY_ISLAND = (Batch(3, epoch << 32 | 2, (tell("heat"),), LAST_PLACE[epoch][1]) for epoch in range(3))
+BY_WEST, BY_HARBOUR, BY_ISLAND = (
+    Batch(3, epoch << 32 | 2, (tell("heat"),), LAST_PLACE[epoch][1]) for epoch in range(3)
+)
 FROM_THE_FUTURE = replace(BY_ISLAND, seq=4 << 32 | 2)
 BATCHES = BY_EAST, OF_OLD_RULES, BY_WEST, BY_HARBOUR, BY_ISLAND, FROM_THE_FUTURE
 
@@ -77,7 +79,9 @@ class Story:
         return [[i, name, key_of(seed)] for i, (name, seed) in enumerate([*FOUNDERS[:3], self.holders[epoch]])]
 
     def members(self, epoch: int) -> list[bytes]:
-        return [cbor.encode([15, *seat, 65536, 0, 65536, 0, 0, int(seat[0] == self.guilty)]) for seat in self.seats(epoch)]
+        return [
+            cbor.encode([15, *seat, 65536, 0, 65536, 0, 0, int(seat[0] == self.guilty)]) for seat in self.seats(epoch)
+        ]
 
     def state(self, epoch: int) -> bytes:
         trees = root([]), root([*map(leaf, self.members(epoch))]), leaf(PARAMETERS)
@@ -156,7 +160,9 @@ def tampered() -> Iterator[Case]:
     head, note = GOOD.split("\n\n", 1)
     for about, file in {
         "a changed value": swapped(GOOD, "item", louder),
-        "a changed value, signed anew by its author": swapped(swapped(GOOD, "item", louder), "header", rewritten.header()),
+        "a changed value, signed anew by its author": swapped(
+            swapped(GOOD, "item", louder), "header", rewritten.header()
+        ),
         "a changed question": swapped(GOOD, "item", tell("heat", question=bytes(16))),
         "a changed author, who signs it": swapped(GOOD, "header", replace(BY_EAST, place=3, seed=SEEDS[3]).header()),
         "another member's signature": swapped(GOOD, "header", replace(BY_EAST, seed=SEEDS[3]).header()),
@@ -223,7 +229,12 @@ def misbehaviour() -> Iterator[Case]:
     yield one("a fork by a key that the trust has not met", "BAD_SIGNATURE", 1, fork(BY_ISLAND))
     yield one("a fork by the place's former holder", "BAD_SIGNATURE", 1, fork(BY_WEST), later)
     yield one("two batches in a row", "NOT_PROOF", 1, [BY_EAST.header(), OF_OLD_RULES.header()])
-    yield one("a fork of which another has signed half", "BAD_SIGNATURE", 1, [BY_WEST.header(), fork(replace(BY_WEST, seed=SEEDS[0]))[1]])
+    yield one(
+        "a fork of which another has signed half",
+        "BAD_SIGNATURE",
+        1,
+        [BY_WEST.header(), fork(replace(BY_WEST, seed=SEEDS[0]))[1]],
+    )
     yield one("two votes", "OK", 2, votes(SEEDS[3], 0))
     yield one("two votes of an earlier epoch", "OK", 2, votes(ISLAND[1], 2), later)
     yield one("two votes of an unknown epoch", "MISSING", 2, votes(SEEDS[3], 1))

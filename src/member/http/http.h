@@ -178,8 +178,8 @@ struct http_backend {
     /* The proof of a report, borrowed likewise. NULL: this member makes none. STATUS_NOT_FINAL: as above. STATUS_NOT_FOUND: its batch is
      * not kept. */
     enum status (*certificate_report)(void *context, const struct http_report *report, struct slice *ret_file);
-    /* False if the items of an executed batch don't have these bytes. It is much quicker than a read. NULL: they always may. */
-    bool (*may_hold)(void *context, uint32_t member, uint64_t seq, struct slice bytes);
+    /* As ledger_sift. NULL: every batch has to be read. */
+    bool (*sift)(void *context, uint32_t member, struct slice bytes, uint64_t *seq);
     /* What has become of a list since that height. STATUS_NOT_FOUND: too long ago for a delta. STATUS_TOO_EARLY: it is not
      * certified here. STATUS_NOT_FINAL: as above. */
     enum status (*span)(void *context, struct slice topic, uint64_t since, struct list_span *ret_span);

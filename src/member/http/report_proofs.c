@@ -73,15 +73,16 @@ static void report_proofs_read(struct request *request, uint64_t seq) {
             search->found = (struct http_report){search->asked.member, seq, index};
 }
 
-/* In a tell, the observation follows the question. */
-static bool report_proofs_may_hold(const struct request *request, uint64_t seq) {
+/* Moves on from the batch at hand. True if the one at which it stops may have the report. In a tell, the observation follows the question. */
+static bool report_proofs_sift(struct request *request) {
+    struct report_search *search = &request->report;
     const struct http_backend *backend = http_backend(request->http);
     uint8_t bytes[QUESTION_ID_BYTES + OBSERVATION_BYTES_MAX + 16];
     struct writer writer = writer_of(bytes, sizeof bytes);
     writer_put(&writer, request->id.bytes, QUESTION_ID_BYTES);
     cbor_put_text(&writer, slice_of_text(request->observation));
-    return backend->may_hold == NULL ||
-           backend->may_hold(backend->context, request->report.asked.member, seq, writer_slice(&writer));
+    return backend->sift == NULL ||
+           backend->sift(backend->context, search->asked.member, writer_slice(&writer), &search->seen);
 }
 
 /* The next batch that may mention the question, or 0. */
@@ -108,7 +109,7 @@ static bool report_proofs_portion(struct request *request) {
     if (follow_is_whole(index) && !follow_reach(index, request->asked_height, CATALOG_BY_NUMBER)) return false;
     if (!index_look_number(index, &request->id, &number)) return true;
     while ((search->seen = report_proofs_next(request, number)) != 0) {
-        if (report_proofs_may_hold(request, search->seen)) report_proofs_read(request, search->seen);
+        if (report_proofs_sift(request)) report_proofs_read(request, search->seen);
         if (uv_hrtime() >= until_ns) return false;
     }
     return true;

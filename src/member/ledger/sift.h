@@ -1,11 +1,11 @@
-/* A quick look into a batch's items, for a search through many batches. A read verifies every hash, which costs ten times as much. */
+/* A quick look into the items of stored batches, for a search through many. A read verifies every hash, which takes far longer. */
 #ifndef LEDGER_SIFT_H
 #define LEDGER_SIFT_H
 
 #include "ledger/ledger.h"
 
-/* False only if the stored items of this executed batch don't have these bytes. Nothing is verified, so read the batch before you
- * believe a match. It ends what was borrowed from the ledger. */
-bool ledger_may_hold(struct ledger *ledger, uint32_t member, uint64_t seq, struct slice bytes);
+/* Goes through a few of a lane's executed batches from `*seq` on, and leaves `*seq` at the last one. False only if none of them has these
+ * bytes; otherwise the last one may. Nothing is verified, so read that batch before you believe it. */
+bool ledger_sift(struct ledger *ledger, uint32_t member, struct slice bytes, uint64_t *seq);
 
 #endif

@@ -399,8 +399,8 @@ static struct slice backend_successors(void *context) {
     return slice_of(node->successors, node->successors_bytes);
 }
 
-static bool backend_may_hold(void *context, uint32_t member, uint64_t seq, struct slice bytes) {
-    return ledger_may_hold(((struct node *)context)->ledger, member, seq, bytes);
+static bool backend_sift(void *context, uint32_t member, struct slice bytes, uint64_t *seq) {
+    return ledger_sift(((struct node *)context)->ledger, member, bytes, seq);
 }
 
 static enum status open_http(struct node *node) {
@@ -427,7 +427,7 @@ static enum status open_http(struct node *node) {
                                          .certificate = node_certificate,
                                          .certificate_family = node_certificate_family,
                                          .certificate_report = node_certificate_report,
-                                         .may_hold = backend_may_hold,
+                                         .sift = backend_sift,
                                          .span = node_span,
                                          .delta = node_delta,
                                          .receipt = node_receipt,

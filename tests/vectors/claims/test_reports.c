@@ -25,7 +25,7 @@ static struct slice reports_field(const json_t *json, const char *name) {
     return slice_of(json_string_value(field), json_string_length(field));
 }
 
-static const char *reports_text(const json_t *json, const char *name) {
+static const char *reports_string(const json_t *json, const char *name) {
     return (const char *)reports_field(json, name).data;
 }
 
@@ -58,9 +58,10 @@ static void each_report_gets_its_answer(void **state) {
         reports_trust(reports_field(one, "roster"));
         logged.name[0] = '\0';
         const char *answer = reports_judge(reports_field(one, "file"), has_question ? question : NULL,
-                                           reports_text(demand, "observation"));
-        if (strcmp(answer, reports_text(one, "answer")) != 0) fail_msg("%s: %s", reports_text(one, "about"), answer);
-        assert_string_equal(logged.name, strcmp(answer, "holds") == 0 ? reports_text(one, "name") : "");
+                                           reports_string(demand, "observation"));
+        if (strcmp(answer, reports_string(one, "answer")) != 0)
+            fail_msg("%s: %s", reports_string(one, "about"), answer);
+        assert_string_equal(logged.name, strcmp(answer, "holds") == 0 ? reports_string(one, "name") : "");
     }
 }
 
@@ -138,8 +139,8 @@ static void each_proof_of_misbehaviour_gets_its_answer(void **state) {
                          0);
         const int reason =
             credimus_trust_misbehaviour(trust, file.data, file.bytes, scratch, sizeof scratch, &member);
-        if (strcmp(credimus_reason_name(reason), reports_text(one, "reason")) != 0)
-            fail_msg("%s: %s", reports_text(one, "about"), credimus_reason_name(reason));
+        if (strcmp(credimus_reason_name(reason), reports_string(one, "reason")) != 0)
+            fail_msg("%s: %s", reports_string(one, "about"), credimus_reason_name(reason));
         assert_int_equal(member, reason == 0 ? json_integer_value(json_object_get(one, "member")) : UINT32_MAX);
     }
 }
@@ -171,7 +172,7 @@ int main(int count, char **arguments) {
     };
     vectors = count == 2 ? json_load_file(arguments[1], 0, NULL) : NULL;
     trust = malloc(credimus_trust_size());
-    const char *json = reports_text(vectors, "genesis");
+    const char *json = reports_string(vectors, "genesis");
     if (json == NULL || credimus_genesis_read(json, strlen(json), genesis, sizeof genesis, &genesis_size) != 0)
         return 1;
     return cmocka_run_group_tests(tests, NULL, NULL);
