@@ -36,7 +36,7 @@ from installed import python_with_module
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
 LIBRARY = pathlib.Path(sys.argv[sys.argv.index("--library") + 1]).resolve() if "--library" in sys.argv else None
 PYTHON = None if COMETBFT or "--readme" in sys.argv else python_with_module("pandas", "scikit-learn")
-TUTORIALS = [["docs/use/input-formats.md"],
+TUTORIALS = [["docs/use/input-formats.md"], ["docs/use/likelihoods.md"],
              ["README.md", "docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
              ["docs/use/spot-check.md"], ["docs/use/group-spot-check.md"],
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md", "docs/clients/models.md"]]
