@@ -48,7 +48,7 @@ void evidence_set_content_bytes(json_t *object, struct slice content) {
 enum status evidence_set_content(json_t *object, const char *path, struct config_detail *ret_detail) {
     static uint8_t content[CONTENT_BYTES_MAX];
     size_t bytes;
-    TRY(file_read(path, false, content, sizeof content, &bytes, ret_detail));
+    TRY(file_read_piped(path, content, sizeof content, &bytes, ret_detail));
     evidence_set_content_bytes(object, slice_of(content, bytes));
     return STATUS_OK;
 }

@@ -404,7 +404,7 @@ static int verify_check_report(const struct invocation *invocation, struct verif
     struct hash hash;
     size_t bytes = 0;
     const enum status status =
-        path != NULL ? file_read(path, false, content, sizeof content, &bytes, &detail) : STATUS_OK;
+        path != NULL ? file_read_piped(path, content, sizeof content, &bytes, &detail) : STATUS_OK;
     if (status != STATUS_OK && status != STATUS_TOO_LARGE) {
         (void)command_refuse(invocation, status_name(status), "%s", detail.text);
         return COMMAND_USAGE;

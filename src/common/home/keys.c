@@ -168,15 +168,29 @@ enum status file_open(const char *path, bool secret, int *ret_file, struct confi
     return status;
 }
 
-enum status file_read(const char *path, bool secret, void *ret_data, size_t capacity, size_t *ret_bytes,
-                      struct config_detail *ret_detail) {
-    int file;
-    TRY(file_open(path, secret, &file, ret_detail));
+static enum status file_read_and_close(int file, const char *path, void *ret_data, size_t capacity, size_t *ret_bytes,
+                                       struct config_detail *ret_detail) {
     enum status status = keys_read_all(file, ret_data, capacity, ret_bytes);
     if (status == STATUS_TOO_LARGE) config_detail_set(ret_detail, "%s is longer than %zu bytes", path, capacity);
     if (status == STATUS_IO) config_detail_set(ret_detail, "%s cannot be read: %s", path, strerror(errno));
     (void)close(file);
     return status;
+}
+
+enum status file_read(const char *path, bool secret, void *ret_data, size_t capacity, size_t *ret_bytes,
+                      struct config_detail *ret_detail) {
+    int file;
+    TRY(file_open(path, secret, &file, ret_detail));
+    return file_read_and_close(file, path, ret_data, capacity, ret_bytes, ret_detail);
+}
+
+enum status file_read_piped(const char *path, void *ret_data, size_t capacity, size_t *ret_bytes,
+                            struct config_detail *ret_detail) {
+    struct stat about;
+    const bool is_pipe = OWNER_CALL(path, stat(path, &about)) == 0 && S_ISFIFO(about.st_mode);
+    const int file = is_pipe ? owner_open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY) : -1;
+    return file < 0 ? file_read(path, false, ret_data, capacity, ret_bytes, ret_detail)
+                    : file_read_and_close(file, path, ret_data, capacity, ret_bytes, ret_detail);
 }
 
 enum status file_read_text(const char *path, char *ret_text, size_t capacity, size_t *ret_bytes,

@@ -62,7 +62,10 @@ enum status file_open(const char *path, bool secret, int *ret_file, struct confi
 /* Reads a whole file of at most `capacity` bytes. As file_open, and STATUS_TOO_LARGE. */
 enum status file_read(const char *path, bool secret, void *ret_data, size_t capacity, size_t *ret_bytes,
                       struct config_detail *ret_detail) MUST_USE;
-/* The same for user-written text, which is converted to UTF-8 (codec/encoding.h). */
+/* The same for a file that is no secret and may be a pipe, for whose writer it waits. */
+enum status file_read_piped(const char *path, void *ret_data, size_t capacity, size_t *ret_bytes,
+                            struct config_detail *ret_detail) MUST_USE;
+/* As file_read, for user-written text, which is converted to UTF-8 (codec/encoding.h). */
 enum status file_read_text(const char *path, char *ret_text, size_t capacity, size_t *ret_bytes,
                            struct config_detail *ret_detail) MUST_USE;
 
