@@ -6,7 +6,7 @@ import { plural, probability } from './format.js';
 import { boundSentence, liarsAmong } from './terms.js';
 import { posteriorOf } from './verify.js';
 
-/** @typedef {Pick<import('./model.js').Question, 'mode' | 'hypotheses' | 'promise' | 'textbook'> & {terms: {decide_at: number}}} Promising */
+/** @typedef {Pick<import('./model.js').Question, 'mode' | 'hypotheses' | 'promise' | 'textbook'> & {terms: {decide_at: number, prior_quanta: number[]}}} Promising */
 /** @typedef {{member?: number, name?: string, total_quanta: number, isKept: boolean}} Ranked a silent member has no place */
 
 const NAMED_MAX = 25;
@@ -14,7 +14,7 @@ const signed = new Intl.NumberFormat('en', { signDisplay: 'exceptZero', minimumF
 
 /** @param {any} belief of the verifier @returns {Promising} */
 export const promisingOf = (belief) =>
-  ({ ...belief, mode: belief.modeName, terms: { decide_at: Number(belief.terms.decideAt) / 1e9 } });
+  ({ ...belief, mode: belief.modeName, terms: { decide_at: Number(belief.terms.decideAt) / 1e9, prior_quanta: belief.terms.prior.map(Number) } });
 
 /** decide_at is a rounded logarithm, so it gets one quantum more. @param {Promising} question */
 export function promiseSentence({ terms, promise: { members } }) {
@@ -22,15 +22,22 @@ export function promiseSentence({ terms, promise: { members } }) {
   return oneIn < 2 ? 'Its decide-at is so low that a verdict may be wrong more often than right.' : boundSentence('question', oneIn, members);
 }
 
+/** The prior and the sum of all totals. A record has their mean, unless they are independent. @param {Promising} question */
+export function textbookSum({ mode, promise, textbook, terms: { prior_quanta: prior } }) {
+  const averaged = mode === 'independent' ? 1 : promise.totals.length;
+  return textbook.log_odds_quanta.map((odds, i) => prior[i] + averaged * (odds - prior[i]));
+}
+
 /** @param {Promising} question */
 export function promiseNotes(question) {
-  const { mode, hypotheses, promise, textbook } = question;
-  const shares = posteriorOf(textbook.log_odds_quanta);
+  const { mode, hypotheses, promise } = question;
+  const shares = posteriorOf(textbookSum(question));
   const most = Math.max(...shares);
   const best = hypotheses.filter((_, i) => shares[i] === most);
   return [
-    html('p', { class: 'notice', id: 'promise' }, html('strong', {}, promiseSentence(question)), ' This assumes that honest members report true likelihoods',
-      mode === 'independent' ? ' of independent evidence.' : '; their evidence may overlap.'),
+    html('p', { class: 'notice', id: 'promise' }, html('strong', {}, promiseSentence(question)), ' This assumes that honest members report true likelihoods. ',
+      "One member's reports are added up as independent", mode === 'independent' ? ", and so are different members' totals." : '; different members may share evidence.'),
+    promise.lead_quanta <= 0 && hint('The probabilities are cautious: they stay even until the evidence leads, whatever the prior.'),
     promise.totals.length > 0 && html('p', { id: 'textbook' }, html('strong', {}, 'Textbook Bayes'), ', taking every member at its word, would give: ',
       best.length > 1 ? 'a tie' : html('q', {}, theirs(best[0])), `, ${probability(most)}. One liar can set that at will.`)];
 }

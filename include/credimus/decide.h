@@ -40,6 +40,14 @@ struct credimus_decision {
  * `fault`  receives a static sentence on failure, which names the field; may be NULL */
 int credimus_decide(const struct credimus_table *table, struct credimus_decision *decision, const char **fault);
 
+/* What Bayes' rule gives if every member is taken at its word: the prior and the sum of all totals. It writes the log-odds of each of the
+ * `hypotheses` against the likeliest, to within a quantum for each member. Returns 0, or an error code.
+ *
+ * `promise`  of a decision or a verified verdict
+ * `prior`    that of the table, or of the claim's terms; NULL for uniform */
+int credimus_textbook_sum(const struct credimus_promise *promise, const int64_t *prior, uint32_t hypotheses,
+                          int64_t *log_odds);
+
 #ifdef __cplusplus
 }
 #endif

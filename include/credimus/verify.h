@@ -212,7 +212,8 @@ struct credimus_total {
 /* At most 1 question in `one_in` gets a wrong verdict, even if `liars` of the `members` lie, as long as the `assumption` holds. */
 struct credimus_promise {
     int64_t lead; /* of the leader, in 1e-9 nat; it may be below 0, and stops at 2^61 in size */
-    /* Textbook Bayes, which one liar can set at will: each hypothesis against the likeliest, in 1e-9 nat, down to -2^61. */
+    /* Textbook Bayes, which one liar can set at will: each hypothesis against the likeliest, in 1e-9 nat, down to -2^61. Unless
+     * the members are independent, it has their mean; credimus_textbook_sum (credimus/decide.h) gives their sum. */
     int64_t textbook[CREDIMUS_HYPOTHESES_MAX];
     const char *assumption; /* a sentence; static */
     uint32_t one_in;        /* at most a billion */

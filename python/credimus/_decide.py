@@ -13,7 +13,7 @@ from ._amounts import Amount
 from ._arrays import call
 from ._labels import Labelled, Names, hypotheses_of, index_of, labelled, listed
 from ._library import library
-from ._promise import Promise, Textbook, explain, promise_of, short_promise, softmax, textbook_of
+from ._promise import IF_INDEPENDENT, Promise, Textbook, explain, promise_of, short_promise, softmax, textbook_of
 
 # The caller's own context may have any precision.
 PRECISE = Context(prec=40)
@@ -28,6 +28,7 @@ class Decision(Struct, frozen=True):
         leader: The column of the leading hypothesis, decided or not.
         posterior: The cautious probability of each hypothesis, rounded from `log_odds_quanta`.
         promise: How rarely a verdict is wrong, with the lead and the totals.
+        enough_if_independent: There is no verdict, but with `independent=True` there would be one.
     """
 
     outcome: str | None
@@ -38,6 +39,7 @@ class Decision(Struct, frozen=True):
     promise: Promise
     textbook: Textbook
     decide_at_quanta: int = DECIDE_AT_QUANTA
+    enough_if_independent: bool = False
 
     @property
     def probabilities(self) -> dict[str, float]:
@@ -51,7 +53,7 @@ class Decision(Struct, frozen=True):
 
     def explain(self) -> str:
         """The outcome, its promise and textbook Bayes, and why there is no verdict, in lines for people."""
-        why = short_promise(self.promise, self.decide_at_quanta)
+        why = short_promise(self.promise, self.decide_at_quanta) + IF_INDEPENDENT * self.enough_if_independent
         return explain(self.outcome, self.hypotheses, self.promise, self.textbook, why)
 
 
@@ -97,7 +99,10 @@ def decide(
     table.totals = (c_int64 * len(cells))(*cells)
     table.weights = (c_uint32 * len(shares))(*(shares[i] if row else 0 for i, row in enumerate(rows.entries)))
     call(library.credimus_decide, table, found)
-    log_odds = tuple(found.log_odds[: len(names)])
+    log_odds, summed = tuple(found.log_odds[: len(names)]), _library.Decision()
+    if not (found.is_decided or independent):
+        table.is_independent = 1
+        call(library.credimus_decide, table, summed)
     return Decision(
         outcome=names[found.promise.leader] if found.is_decided else None,
         leader=found.promise.leader,
@@ -105,8 +110,9 @@ def decide(
         posterior=softmax(log_odds),
         log_odds_quanta=log_odds,
         promise=promise_of(found.promise, names, "row"),
-        textbook=textbook_of(found.promise, len(names)),
+        textbook=textbook_of(found.promise, table.prior, len(names)),
         decide_at_quanta=table.decide_at,
+        enough_if_independent=bool(summed.is_decided),
     )
 
 

@@ -474,6 +474,7 @@ library.credimus_calls_next.argtypes = (POINTER(Calls), POINTER(Juror))
 library.credimus_docket_next.argtypes = (POINTER(List), POINTER(Case))
 library.credimus_decide.argtypes = (POINTER(Table), POINTER(Decision), FAULT)
 library.credimus_decide_many.argtypes = (POINTER(Table), c_void_p, c_size_t, POINTER(Decisions), FAULT)
+library.credimus_textbook_sum.argtypes = (POINTER(Promise), POINTER(c_int64), c_uint32, POINTER(c_int64))
 library.credimus_guess.argtypes = (c_void_p, c_size_t, c_uint32, c_int, c_void_p, c_void_p, FAULT)
 library.credimus_calibration_size.argtypes = (c_size_t,)
 library.credimus_calibration_size.restype = c_size_t

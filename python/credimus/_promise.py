@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Mapping, Sequence
+from ctypes import c_int64
 from decimal import Decimal
 
 from msgspec import Struct
@@ -9,6 +10,7 @@ from msgspec import Struct
 from . import _library
 
 QUANTA_PER_NAT = 10**9
+IF_INDEPENDENT = " With independent=True it would lead by enough; choose that only if no two members share evidence."
 
 
 class Total(Struct, frozen=True):
@@ -60,11 +62,14 @@ class Promise(Struct, frozen=True):
 class Textbook(Struct, frozen=True):
     """Textbook Bayes, which takes every member at its word, so that one liar can set it at will. Don't act on it.
 
-    It adds the members' totals up if they are independent, and averages them otherwise.
+    Attributes:
+        posterior: Like `log_odds_quanta`, from the mean of the members' totals, unless these are independent.
+        sum: What Bayes' rule gives, which adds all totals to the prior. None from a member of release 0.8.
     """
 
     posterior: tuple[float, ...]
     log_odds_quanta: tuple[int, ...]
+    sum: "Textbook | None" = None
 
 
 class Jury(Struct, frozen=True):
@@ -108,10 +113,11 @@ def promise_of(found: _library.Promise, hypotheses: Sequence[str], nameless: str
     )
 
 
-def textbook_of(found: _library.Promise, hypotheses_count: int) -> Textbook:
-    """Textbook Bayes, as the API has it."""
-    log_odds = tuple(found.textbook[:hypotheses_count])
-    return Textbook(softmax(log_odds), log_odds)
+def textbook_of(found: _library.Promise, prior: object, hypotheses_count: int) -> Textbook:
+    """Textbook Bayes, as the API has it. The prior is in quanta, as the library has it."""
+    log_odds, summed = tuple(found.textbook[:hypotheses_count]), (c_int64 * hypotheses_count)()
+    _library.library.credimus_textbook_sum(found, prior, hypotheses_count, summed)
+    return Textbook(softmax(log_odds), log_odds, Textbook(softmax(summed[:]), tuple(summed)))
 
 
 def short_lead(leader: str, lead_quanta: int, decide_at_quanta: int) -> str | None:
@@ -162,8 +168,8 @@ def explain(
     """In the words of `credimus verify`."""
     lines = ["no verdict" if outcome is None else f"decided: {outcome}"]
     lines.append("This question makes no promise of how rarely it is wrong." if promise is None else str(promise))
-    if promise is not None and promise.totals and textbook is not None:
-        likeliest, share = max(zip(hypotheses, textbook.posterior, strict=True), key=lambda pair: pair[1])
+    if promise is not None and promise.totals and textbook is not None and textbook.sum is not None:
+        likeliest, share = max(zip(hypotheses, textbook.sum.posterior, strict=True), key=lambda pair: pair[1])
         percent = "above 99.99" if 100 * share > 99.99 else f"{100 * share:.2f}"
         lines.append(f"Textbook Bayes, taking every member at its word, would give: {likeliest}, {percent} %.")
     return "\n".join([*lines, why_not] if outcome is None else lines)

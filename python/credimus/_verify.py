@@ -464,6 +464,6 @@ def _verdict(found: _library.Findings, founder_alone: bool) -> Verdict:
         low=Decimal(ends.low.decode()) if ends.low else None,
         high=Decimal(ends.high.decode()) if ends.high else None,
         promise=promise_of(promise, _hypotheses(belief), "place") if promise.members else None,
-        textbook=textbook_of(promise, belief.hypotheses_count) if promise.members else None,
+        textbook=textbook_of(promise, claim.terms.prior, belief.hypotheses_count) if promise.members else None,
         jury=Jury(jury.one_in, bool(jury.is_by_class), jury.odds, jury.members) if jury.one_in else None,
     )

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { nearestEntry } from '../../web/covers.js';
-import { promiseSentence, promisingOf, rankedTotals } from '../../web/promise.js';
+import { promiseSentence, promisingOf, rankedTotals, textbookSum } from '../../web/promise.js';
 import { posteriorOf, readGenesis, readRoster, shortfallOf, verifyCertificate } from '../../web/verify.js';
 
 const claims = JSON.parse(readFileSync(process.env.CLAIMS));
@@ -53,6 +53,11 @@ for (const one of claims.reports)
     assert.equal((await judge({ ...one, demand: { claim: 'report', author: 'north' } }))[0], 'unexpected');
     assert.equal((await judge({ ...one, demand: {} }))[0], 'unexpected');
   });
+
+test('textbook Bayes is the prior and the sum, where the record has the mean', () => {
+  const question = { promise: { totals: Array(4) }, textbook: { log_odds_quanta: [-4, 0] }, terms: { prior_quanta: [-7, 0] } };
+  assert.deepEqual(['median', 'independent'].map((mode) => textbookSum({ ...question, mode })), [[5, 0], [-4, 0]]);
+});
 
 const resultOf = async (file) => (await verifyCertificate(new TextEncoder().encode(file), genesis)).result;
 

@@ -37,7 +37,7 @@ pageTest('a verdict says what it promises, beside textbook Bayes, and draws the 
   assert.doesNotMatch(await page.locator('#view').textContent(), /margin|support|would have to lie|to flip|lied|members’ word|\bcap\b|too few|% likely|probability/i);
   assert.equal(await count(page, 'main b, .whisker, #doubts'), 0);
   await go(page, linkTo('independent'));
-  await see(page, '#promise', `${PROMISE} This assumes that honest members report true likelihoods of independent evidence.`);
+  await see(page, '#promise', `${PROMISE} This assumes that honest members report true likelihoods. One member's reports are added up as independent, and so are different members' totals.`);
   await seeTexts(page, '.kept bdi', ['m3', 'm2', 'm1']);
   await go(page, '#/questions?text=coin');
   await see(page, '#questions li', PROMISE);

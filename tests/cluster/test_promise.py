@@ -86,7 +86,7 @@ def show_and_verify_make_the_same_promise(cluster: Cluster) -> None:
                 and "at its word, would give: no" in done.stdout
                 and "accusation: m0.\n" in done.stdout
             ), done
-            assert ("independent evidence" in done.stdout) == bool(options) and done.stderr == "", done
+            assert ("so are different members" in done.stdout) == bool(options) and done.stderr == "", done
 
 
 def a_loud_liar_and_a_loaded_prior_pass_no_gate(cluster: Cluster) -> None:

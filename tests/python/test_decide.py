@@ -56,6 +56,8 @@ class Tables(unittest.TestCase):
             share = 1 if independent else 1 / max(1, n - weights.count(0))
             sums = np.log(prior) + share * np.sum(heard, axis=0)
             np.testing.assert_allclose(np.array(got.textbook.log_odds_quanta) / 1e9, sums - sums.max(), atol=1e-6)
+            sums = np.log(prior) + np.sum(heard, axis=0)
+            np.testing.assert_allclose(np.array(got.textbook.sum.log_odds_quanta) / 1e9, sums - sums.max(), atol=1e-6)
             decided += got.outcome is not None
         self.assertTrue(80 < decided < 320, decided)
 
@@ -67,10 +69,18 @@ class Tables(unittest.TestCase):
             [
                 "decided: yes",
                 "At most 1 question in 99 gets a wrong verdict, even if 1 of 4 members lies.",
-                "This assumes that honest members report true likelihoods of independent evidence.",
+                "This assumes that honest members report true likelihoods. "
+                "One member's reports are added up as independent, and so are different members' totals.",
                 "Textbook Bayes, taking every member at its word, would give: no, above 99.99 %.",
             ],
         )
+
+    def test_textbook_bayes_is_bayes_rule_and_independence_is_named_where_it_would_decide(self) -> None:
+        said = decide([[3, 0]] * 4, ["worn", "sound"], prior=[0.001, 0.999]).explain()
+        self.assertIn("would give: worn, 99.39 %.", said)
+        self.assertNotIn("independent=True", said)
+        self.assertIn("independent=True", decide([[0, 5]] * 25).explain())
+        self.assertNotIn("independent=True", decide([[0, 0.1]] * 25, independent=True).explain())
 
     def test_arrays_count_as_lists_and_floats_are_rounded(self) -> None:
         table = np.array(some_totals(7, 3, 5))

@@ -8,10 +8,13 @@
 
 enum { PROMISE_NAMED_MAX = 12, PROMISE_TEXT_BYTES = 512 };
 
+/* A member of release 0.8 gives no sum. */
 static void promise_view_print_textbook(const json_t *belief) {
     char text[PROMISE_TEXT_BYTES];
-    const json_t *posterior = json_object_get(json_object_get(belief, "textbook"), "posterior");
+    const json_t *posterior =
+        json_object_get(json_object_get(json_object_get(belief, "textbook"), "sum"), "posterior");
     size_t best = 0;
+    if (json_array_size(posterior) == 0) return;
     for (size_t j = 1; j < json_array_size(posterior); j++)
         if (json_number_value(json_array_get(posterior, j)) > json_number_value(json_array_get(posterior, best)))
             best = j;
@@ -44,6 +47,9 @@ void promise_view_print(const json_t *belief) {
     const json_t *promise = json_object_get(belief, "promise");
     (void)printf("  %s\n", screen_cleaned(reply_text(promise, "text", "?"), text, sizeof text));
     (void)printf("  %s\n", screen_cleaned(reply_text(promise, "assumption", "?"), text, sizeof text));
+    if (reply_whole(promise, "lead_quanta") <= 0)
+        (void)puts(
+            "  The probabilities above are cautious: they stay even until the evidence leads, whatever the prior.");
     if (json_array_size(json_object_get(promise, "totals")) > 0) promise_view_print_textbook(belief);
     if (strcmp(reply_text(belief, "status", ""), "decided") == 0) promise_view_print_furthest(promise);
 }

@@ -45,6 +45,6 @@ const char *promise_of_cases(uint32_t one_in, bool is_by_class, uint32_t members
 
 const char *promise_assumption(enum question_mode mode) {
     return mode == MODE_INDEPENDENT
-               ? "This assumes that honest members report true likelihoods of independent evidence."
-               : "This assumes that honest members report true likelihoods; their evidence may overlap.";
+               ? "This assumes that honest members report true likelihoods. One member's reports are added up as independent, and so are different members' totals."
+               : "This assumes that honest members report true likelihoods. One member's reports are added up as independent; different members may share evidence.";
 }

@@ -162,3 +162,15 @@ void trimmed_textbook(const struct trimmed_table *table, int64_t *ret_log_odds) 
     }
     for (uint32_t j = 0; j < table->hypotheses; j++) ret_log_odds[j] = trimmed_clamp((sums[j] - sums[best]) / unit);
 }
+
+void trimmed_textbook_sum(const int64_t *textbook, const int64_t *prior, uint32_t hypotheses, uint32_t averaged,
+                          int64_t *ret_log_odds) {
+    CHECK(hypotheses >= 1 && hypotheses <= HYPOTHESES_MAX);
+    int128 sums[HYPOTHESES_MAX];
+    uint32_t best = 0;
+    for (uint32_t j = 0; j < hypotheses; j++) {
+        sums[j] = prior[j] + ((int128)textbook[j] - prior[j]) * averaged;
+        if (sums[j] > sums[best]) best = j;
+    }
+    for (uint32_t j = 0; j < hypotheses; j++) ret_log_odds[j] = trimmed_clamp(sums[j] - sums[best]);
+}

@@ -87,8 +87,12 @@ struct trimmed_result {
 /* How the hypothesis stands. The caller sets `turned` in the result's ranges. O(k n log n). */
 void trimmed_judge(const struct trimmed_table *table, uint32_t hypothesis, struct trimmed_result *result);
 
-/* Textbook Bayes, which one liar can set at will: the prior and the sum of the rows, or their mean unless they are
+/* What records keep of textbook Bayes, which one liar can set at will: the prior and the sum of the rows, or their mean unless they are
  * independent. Weights don't enter. Gives k log-odds against the likeliest hypothesis. */
 void trimmed_textbook(const struct trimmed_table *table, int64_t *ret_log_odds);
+/* Bayes' rule itself, the prior and the sum of the rows, from such log-odds with the mean of `averaged` rows. Records have only those.
+ * It is right to within that many quanta, and takes any values. */
+void trimmed_textbook_sum(const int64_t *textbook, const int64_t *prior, uint32_t hypotheses, uint32_t averaged,
+                          int64_t *ret_log_odds);
 
 #endif

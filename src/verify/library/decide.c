@@ -94,3 +94,13 @@ int credimus_decide(const struct credimus_table *table, struct credimus_decision
     if (status == STATUS_OK) decide_apply(table, decision);
     return (int)status;
 }
+
+int credimus_textbook_sum(const struct credimus_promise *promise, const int64_t *prior, uint32_t hypotheses,
+                          int64_t *log_odds) {
+    static const int64_t uniform[HYPOTHESES_MAX];
+    if (promise == NULL || log_odds == NULL || promise->members == 0) return (int)STATUS_BAD_VALUE;
+    if (hypotheses < HYPOTHESES_MIN || hypotheses > HYPOTHESES_MAX) return (int)STATUS_WRONG_HYPOTHESES;
+    trimmed_textbook_sum(promise->textbook, prior != NULL ? prior : uniform, hypotheses,
+                         promise->is_independent != 0 ? 1 : promise->totals_count, log_odds);
+    return (int)STATUS_OK;
+}

@@ -292,6 +292,21 @@ static void textbook_bayes_sums_independent_totals_and_averages_others(void **st
     assert_memory_equal(log_odds, ((int64_t[]){-NAT, 0, -NAT}), sizeof log_odds);
 }
 
+static void the_mean_gives_back_the_sum_even_at_the_limits(void **state) {
+    static const int64_t prior[] = {-7 * NAT, 0}, totals[] = {3 * NAT + 1, 0}, silent[] = {0, 0};
+    const struct trimmed_table table = {false, 4,   2, 1,
+                                        prior, NAT, 4, {{totals, ONE}, {totals, ONE}, {totals, ONE}, {silent, ONE}}};
+    int64_t mean[2], sum[2];
+    (void)state;
+    trimmed_textbook(&table, mean);
+    trimmed_textbook_sum(mean, prior, 2, table.count, sum);
+    assert_true(mean[0] < 0 && sum[0] == 0);
+    assert_in_range(-sum[1], 2 * NAT + 3 - table.count, 2 * NAT + 3 + table.count);
+    trimmed_textbook_sum((const int64_t[]){0, INT64_MIN}, (const int64_t[]){INT64_MIN, INT64_MAX}, 2, UINT32_MAX,
+                         sum);
+    assert_true(sum[0] == 0 && sum[1] == -TRIMMED_LEAD_MAX);
+}
+
 static void the_largest_group_at_every_limit_overflows_nothing(void **state) {
     int64_t prior[HYPOTHESES_MAX], totals[HYPOTHESES_MAX], log_odds[HYPOTHESES_MAX];
     struct trimmed_table table = {true,        MEMBERS_MAX, HYPOTHESES_MAX, 1, prior, PARAMETER_LIMIT_QUANTA,
@@ -322,6 +337,7 @@ int main(void) {
         cmocka_unit_test(no_liars_lift_a_lead_above_the_honest_martingale),
         cmocka_unit_test(how_a_member_divides_its_total_changes_no_lead),
         cmocka_unit_test(textbook_bayes_sums_independent_totals_and_averages_others),
+        cmocka_unit_test(the_mean_gives_back_the_sum_even_at_the_limits),
         cmocka_unit_test(the_largest_group_at_every_limit_overflows_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
