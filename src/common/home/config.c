@@ -500,7 +500,7 @@ static enum status config_from_json(struct config_source *source, json_t *json, 
 
 static enum status config_file_load(const char *path, struct node_config *config, struct config_detail *ret_detail) {
     char *text = malloc(CONFIG_BYTES_MAX);
-    CHECK(text != NULL);
+    if (text == NULL) return config_refuse(ret_detail, STATUS_NO_SPACE, "out of memory");
     size_t bytes;
     enum status status = file_read_text(path, text, CONFIG_BYTES_MAX, &bytes, ret_detail);
     if (status == STATUS_OK) {
@@ -672,7 +672,7 @@ static enum status load_into(struct node_config *config, const char *directory, 
 static enum status config_load_directory(const char *directory, enum load_parts parts, struct node_config *ret_config,
                                          struct config_detail *ret_detail) {
     struct node_config *config = calloc(1, sizeof *config);
-    CHECK(config != NULL);
+    if (config == NULL) return config_refuse(ret_detail, STATUS_NO_SPACE, "out of memory");
     enum status status = load_into(config, directory, parts, ret_detail);
     if (status == STATUS_OK) *ret_config = *config;
     crypto_wipe(config, sizeof *config);

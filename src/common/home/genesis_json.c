@@ -201,7 +201,7 @@ static enum status genesis_judge(const char *path, const struct genesis *genesis
 enum status genesis_take(const char *path, json_t *json, struct genesis *ret_genesis,
                          struct config_detail *ret_detail) {
     struct genesis *genesis = calloc(1, sizeof *genesis);
-    CHECK(genesis != NULL);
+    if (genesis == NULL) return config_refuse(ret_detail, STATUS_NO_SPACE, "out of memory");
     enum status status = genesis_from_json(path, json, genesis, ret_detail);
     if (status == STATUS_OK) status = genesis_judge(path, genesis, ret_detail);
     if (status == STATUS_OK) *ret_genesis = *genesis;

@@ -20,7 +20,7 @@ enum status json_file_load(const char *path, size_t bytes_max, json_t **ret_json
     bool has_size = OWNER_CALL(path, stat(path, &about)) == 0 && about.st_size > 0;
     size_t capacity = has_size ? num_min_size(2 * (size_t)about.st_size, bytes_max) : 1;
     char *text = malloc(capacity);
-    CHECK(text != NULL);
+    if (text == NULL) return config_refuse(ret_detail, STATUS_NO_SPACE, "out of memory");
     enum status status = file_read_text(path, text, capacity, &bytes, ret_detail);
     if (status == STATUS_OK) {
         *ret_json = json_loadb(text, bytes, JSON_REJECT_DUPLICATES, &error);

@@ -198,7 +198,7 @@ enum status file_read_text(const char *path, char *ret_text, size_t capacity, si
     size_t raw_capacity = 2 * capacity + ENCODING_CHARACTER_BYTES_MAX;
     size_t raw_bytes;
     char *raw = malloc(raw_capacity);
-    CHECK(raw != NULL);
+    if (raw == NULL) return config_refuse(ret_detail, STATUS_NO_SPACE, "out of memory");
     enum status status = file_read(path, false, raw, raw_capacity, &raw_bytes, ret_detail);
     if (status == STATUS_OK) {
         status = encoding_decode_all(slice_of(raw, raw_bytes), ret_text, capacity, ret_bytes);

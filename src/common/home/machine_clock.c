@@ -1,6 +1,7 @@
 #include "home/machine_clock.h"
 
 #include <fcntl.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/timex.h>
 #include <time.h>
@@ -40,8 +41,9 @@ static uint64_t machine_clock_find_boot(void) {
 }
 
 struct clock_reading machine_clock_read(void) {
-    static bool knows_boot;
-    static uint64_t boot;
+    /* Threads that meet here all find the same. */
+    static atomic_bool knows_boot;
+    static _Atomic uint64_t boot;
     if (!knows_boot) boot = machine_clock_find_boot();
     knows_boot = true;
     return (struct clock_reading){num_min_u64(machine_clock_us(CLOCK_REALTIME), MACHINE_CLOCK_MAX_US),

@@ -9,12 +9,13 @@
 #define TRUST_FIRST_LINE "credimus/history/1"
 enum { TRUST_HEAD_BYTES = 128 };
 
-static void trust_append(struct slice *owned, struct slice more) {
-    if (more.bytes == 0) return;
+static enum status trust_append(struct slice *owned, struct slice more) {
+    if (more.bytes == 0) return STATUS_OK;
     uint8_t *data = realloc((void *)(uintptr_t)owned->data, owned->bytes + more.bytes);
-    CHECK(data != NULL);
+    if (data == NULL) return STATUS_NO_SPACE;
     memcpy(data + owned->bytes, more.data, more.bytes);
     *owned = slice_of(data, owned->bytes + more.bytes);
+    return STATUS_OK;
 }
 
 /* For a text that ends with a zero. */
@@ -39,28 +40,34 @@ void trust_free(struct trust *trust) {
     trust->history = (struct history){0};
 }
 
-void trust_advance(struct trust *trust, const struct history *history, const struct roster *roster, uint64_t height) {
+static enum status trust_extend(struct trust *trust, const struct history *history, const struct roster *roster,
+                                uint64_t height) {
     if (roster->epoch < trust->newest.epoch || (roster->epoch == trust->newest.epoch && height <= trust->height))
-        return;
-    trust_append(&trust->history.handovers, history_lines(history, trust->newest.epoch, roster->epoch));
+        return STATUS_OK;
+    TRY(trust_append(&trust->history.handovers, history_lines(history, trust->newest.epoch, roster->epoch)));
     trust->newest = *roster;
-    trust->height = height;
+    trust->height = 0;
     trust->history.note.bytes = 0;
-    if (height > 0) trust_append(&trust->history.note, history->note);
+    if (height > 0) TRY(trust_append(&trust->history.note, history->note));
+    trust->height = height;
+    return STATUS_OK;
+}
+
+void trust_advance(struct trust *trust, const struct history *history, const struct roster *roster, uint64_t height) {
+    MUST(trust_extend(trust, history, roster, height));
 }
 
 enum status trust_learn(struct trust *trust, const struct history *history) {
     struct roster roster = trust->newest;
     struct checkpoint checkpoint;
     uint8_t *scratch = malloc(HANDOVER_BYTES_MAX);
-    CHECK(scratch != NULL);
+    if (scratch == NULL) return STATUS_NO_SPACE;
     enum status status = history_follow(history, &trust->chain, scratch, &roster);
     free(scratch);
     TRY(status);
     bool has_note = history->note.bytes > 0 &&
                     history_check_note(history->note, &trust->chain, &roster, &checkpoint) == STATUS_OK;
-    trust_advance(trust, history, &roster, has_note ? checkpoint.height : 0);
-    return STATUS_OK;
+    return trust_extend(trust, history, &roster, has_note ? checkpoint.height : 0);
 }
 
 char *trust_fork(const struct trust *trust, const struct history *history) {
