@@ -3,8 +3,10 @@
 #include "client/connection.h"
 
 #include <curl/curl.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <malloc.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,7 +28,7 @@
 #include "wire/line.h"
 
 enum { TIMEOUT_SECONDS = 60, CONNECT_TIMEOUT_MS = 3000, URL_BYTES = 1024, REDIRECTS_MAX = 5 };
-enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000 };
+enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000, TICK_MS = 1000 };
 /* A list's download gets further time for what has arrived, so only a slower one than this times out. */
 enum { LIST_BYTES_PER_MS = 1024 };
 
@@ -35,7 +37,8 @@ enum { FILE_HEADER_BYTES = CLIENT_CONDITION_BYTES - 32 };
 
 struct client {
     CURL *curl;
-    client_relay *relay; /* instead of that */
+    CURLM *driver;       /* of that, from the first call on; it keeps the connection */
+    client_relay *relay; /* instead of both */
     const void *owner;
     struct node_config config;
     client_progress *progress;
@@ -47,6 +50,10 @@ struct client {
     const char *said; /* to the listener last, at `said_ms` */
     uint64_t said_ms;
     long timeout_seconds;
+    const struct client_bounds *bounds; /* NULL: none */
+    struct client_failure failure;
+    struct reply *reply; /* of the present call, with room for so much: */
+    size_t reply_bytes_max;
     char base[URL_BYTES / 2]; /* what comes before each path */
     bool is_url;              /* there is no directory */
     bool is_any_server;
@@ -54,7 +61,6 @@ struct client {
     struct client_file {
         const char *condition; /* NULL but during client_get_file */
         size_t bytes_max;
-        struct reply *reply;
         char headers[FILE_HEADERS][FILE_HEADER_BYTES];
     } file;
     const char *proxy;           /* NULL: none */
@@ -78,8 +84,14 @@ size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice p
 }
 
 static size_t take_reply(char *data, size_t size, size_t count, void *context) {
-    struct reply *reply = context;
-    return reply_append(&reply->text, &reply->bytes, CLIENT_REPLY_BYTES_MAX, slice_of(data, size * count));
+    struct client *client = context;
+    struct reply *reply = client->reply;
+    const size_t taken =
+        reply_append(&reply->text, &reply->bytes, client->reply_bytes_max, slice_of(data, size * count));
+    if (taken < size * count)
+        client->failure.cause =
+            size * count > client->reply_bytes_max - reply->bytes ? CLIENT_OVERSIZED : CLIENT_OUT_OF_MEMORY;
+    return taken;
 }
 
 /* A list has no bound but the state's budget, which a client can't know for sure. So it may take half of this machine's memory. */
@@ -89,17 +101,10 @@ static size_t reply_list_bytes_max(void) {
     return (size_t)num_min_u64(num_max_u64(half, CLIENT_REPLY_BYTES_MAX), CERTIFICATE_LIST_BYTES_MAX);
 }
 
-static size_t client_take_list(char *data, size_t size, size_t count, void *context) {
-    struct reply *reply = context;
-    size_t bytes_max =
-        reply->bytes + size * count > CLIENT_REPLY_BYTES_MAX ? reply_list_bytes_max() : CLIENT_REPLY_BYTES_MAX;
-    return reply_append(&reply->text, &reply->bytes, bytes_max, slice_of(data, size * count));
-}
-
-static size_t client_take_file(char *data, size_t size, size_t count, void *context) {
-    const struct client *client = context;
-    return reply_append(&client->file.reply->text, &client->file.reply->bytes, client->file.bytes_max,
-                        slice_of(data, size * count));
+static size_t client_reply_bytes_max(const struct client *client) {
+    if (client->file.condition != NULL) return client->file.bytes_max;
+    if (client->wants_list) return reply_list_bytes_max();
+    return client->bounds != NULL ? client->bounds->reply_bytes_max : CLIENT_REPLY_BYTES_MAX;
 }
 
 /* A subject in a query is escaped, so it can't match. */
@@ -160,40 +165,58 @@ static int report_progress(void *context, curl_off_t down_total, curl_off_t down
     return client->wants_list && client->timeout_seconds > 0 && client_now_ms() - client->called_ms > allowed_ms;
 }
 
+static enum status client_lack_memory(struct config_detail *ret_detail) {
+    return config_refuse(ret_detail, STATUS_NO_SPACE, "out of memory");
+}
+
+/* NULL if memory runs out. */
 static struct client *client_new(const void *owner) {
     struct client *client = calloc(1, sizeof *client);
-    CHECK(client != NULL);
+    if (client == NULL) return NULL;
     client->owner = owner;
     client->timeout_seconds = TIMEOUT_SECONDS;
     return client;
 }
 
-void client_prepare(void) { MUST(curl_global_init(CURL_GLOBAL_DEFAULT)); }
+/* If this fails, curl_easy_init tries again. */
+static void client_start_curl(void) { (void)curl_global_init(CURL_GLOBAL_DEFAULT); }
 
-static void connect_client(struct client *client) {
-    client_prepare();
-    client->curl = curl_easy_init();
-    CHECK(client->curl != NULL);
+void client_prepare(void) {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    MUST(pthread_once(&once, client_start_curl));
+}
+
+/* Hands the client over, or frees it. Without NOSIGNAL, even closing one that was never used would change the action of SIGPIPE. */
+static enum status client_finish(struct client *client, enum status status, struct client **ret_client,
+                                 struct config_detail *ret_detail) {
+    if (status == STATUS_OK) {
+        client_prepare();
+        client->curl = curl_easy_init();
+        if (client->curl == NULL) status = client_lack_memory(ret_detail);
+    }
+    if (status != STATUS_OK) {
+        client_close(client);
+        return status;
+    }
+    (void)curl_easy_setopt(client->curl, CURLOPT_NOSIGNAL, 1L);
+    *ret_client = client;
+    return STATUS_OK;
 }
 
 enum status client_at_directory(const void *owner, const char *directory, client_loader *load, const char *token,
                                 struct client **ret_client, struct config_detail *ret_detail) {
     struct client *client = client_new(owner);
+    if (client == NULL) return client_lack_memory(ret_detail);
     enum status status = load(directory, &client->config, ret_detail);
     if (status == STATUS_OK && token != NULL) status = token_load(token, client->config.token, ret_detail);
-    if (status != STATUS_OK) {
-        free(client);
-        return status;
-    }
+    if (status != STATUS_OK) return client_finish(client, status, ret_client, ret_detail);
     config_file_resolve(&client->config, TLS_SERVED_FILE, client->trust);
     bool is_tls = config_has_tls(&client->config) || access(client->trust, F_OK) == 0;
     /* A member at "::" takes both families, and IPv6 may be switched off. */
     bool is_any = strncmp(client->config.api, "[::]:", 5) == 0;
     (void)snprintf(client->base, sizeof client->base, "%s://%s%s", is_tls ? "https" : "http",
                    is_any ? "127.0.0.1" : "", client->config.api + (is_any ? 4 : 0));
-    connect_client(client);
-    *ret_client = client;
-    return STATUS_OK;
+    return client_finish(client, STATUS_OK, ret_client, ret_detail);
 }
 
 /* Parses "http://HOST:PORT" or "https://HOST[:PORT][/PATH]". A trailing slash is dropped. */
@@ -236,6 +259,7 @@ static enum status client_take_proxy(struct client *client, bool has_token, stru
 /* Frees the client on failure. */
 static enum status client_aim(struct client *client, const char *url, const char *token, const char *ca,
                               struct client **ret_client, struct config_detail *ret_detail) {
+    if (client == NULL) return client_lack_memory(ret_detail);
     client->is_url = true;
     enum status status = take_url(url, client) == STATUS_OK ? STATUS_OK : STATUS_USAGE;
     if (status != STATUS_OK)
@@ -244,13 +268,7 @@ static enum status client_aim(struct client *client, const char *url, const char
     if (status == STATUS_OK) status = client_take_proxy(client, token != NULL, ret_detail);
     if (status == STATUS_OK && ca != NULL) status = client_take_authorities(client, ca, ret_detail);
     if (status == STATUS_OK && token != NULL) status = token_load(token, client->config.token, ret_detail);
-    if (status != STATUS_OK) {
-        free(client);
-        return status;
-    }
-    connect_client(client);
-    *ret_client = client;
-    return STATUS_OK;
+    return client_finish(client, status, ret_client, ret_detail);
 }
 
 enum status client_at_url(const void *owner, const char *url, const char *token, const char *ca,
@@ -261,13 +279,14 @@ enum status client_at_url(const void *owner, const char *url, const char *token,
 enum status client_at_server(const char *url, const char *token, const char *ca, struct client **ret_client,
                              struct config_detail *ret_detail) {
     struct client *client = client_new(NULL);
-    client->is_any_server = true;
+    if (client != NULL) client->is_any_server = true;
     return client_aim(client, url, token, ca, ret_client, ret_detail);
 }
 
 struct client *client_relayed(const void *owner, const char *name, const struct node_config *config,
                               client_relay *relay) {
     struct client *client = client_new(owner);
+    CHECK(client != NULL);
     client->relay = relay;
     client->is_url = config == NULL;
     if (config != NULL) client->config = *config;
@@ -299,6 +318,7 @@ enum status client_introduce(struct client *client, json_t *genesis, const json_
 void client_close(struct client *client) {
     if (client == NULL) return;
     curl_easy_cleanup(client->curl);
+    if (client->driver != NULL) (void)curl_multi_cleanup(client->driver);
     curl_slist_free_all(client->resolved);
     node_config_wipe(&client->config);
     free(client);
@@ -313,11 +333,25 @@ void client_set_progress(struct client *client, client_progress *progress, void 
 
 void client_set_timeout(struct client *client, long seconds) { client->timeout_seconds = seconds; }
 
+void client_set_bounds(struct client *client, const struct client_bounds *bounds) { client->bounds = bounds; }
+
+struct client_failure client_last_failure(const struct client *client) {
+    return client->failure;
+}
+
+/* A program that the process starts must not inherit the connection. */
+static int client_on_socket(void *context, curl_socket_t socket, curlsocktype purpose) {
+    (void)context;
+    (void)purpose;
+    (void)fcntl(socket, F_SETFD, FD_CLOEXEC);
+    return CURL_SOCKOPT_OK;
+}
+
 /* What libcurl moves at a time. With its own sizes, a list takes thousands of turns. */
 enum { CLIENT_PIECE_BYTES = 256 << 10 };
 
 /* Options common to all requests. */
-static void set_common(const struct client *client, const char *url, struct reply *reply) {
+static void set_common(struct client *client, const char *url) {
     CURL *curl = client->curl;
     (void)curl_easy_setopt(curl, CURLOPT_URL, url);
     (void)curl_easy_setopt(curl, CURLOPT_PROXY, client->proxy);
@@ -330,7 +364,12 @@ static void set_common(const struct client *client, const char *url, struct repl
     (void)curl_easy_setopt(curl, CURLOPT_BUFFERSIZE, (long)CLIENT_PIECE_BYTES);
     (void)curl_easy_setopt(curl, CURLOPT_UPLOAD_BUFFERSIZE, (long)CLIENT_PIECE_BYTES);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take_reply);
-    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, reply);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, client);
+    (void)curl_easy_setopt(curl, CURLOPT_SOCKOPTFUNCTION, client_on_socket);
+#if LIBCURL_VERSION_NUM >= 0x075700
+    /* Otherwise a call that ends early still waits for the lookup of a name. */
+    (void)curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, client->bounds != NULL ? 1L : 0L);
+#endif
 }
 
 /* libcurl reads the file at each handshake, so a client outlives a renewal. */
@@ -346,32 +385,39 @@ static void client_set_trust(const struct client *client) {
     }
 }
 
+/* A request must not go without one of its headers, so a failure leaves NULL, and that stays. */
+static struct curl_slist *client_add_header(struct curl_slist *headers, const char *line) {
+    if (headers == NULL || curl_slist_append(headers, line) != NULL) return headers;
+    curl_slist_free_all(headers);
+    return NULL;
+}
+
 static struct curl_slist *headers_of(const struct client *client, const char *content_type) {
     char line[256];
     /* Without this libcurl asks for permission before a large body, and waits. */
     struct curl_slist *headers = curl_slist_append(NULL, "Expect:");
-    if (client->config.token[0] != '\0') {
+    if (client->config.token[0] != '\0' && (client->bounds == NULL || !client->bounds->withholds_token)) {
         (void)snprintf(line, sizeof line, "Authorization: Bearer %s", client->config.token);
-        headers = curl_slist_append(headers, line);
+        headers = client_add_header(headers, line);
         crypto_wipe(line, sizeof line);
         const struct clock_reading now = machine_clock_read();
         (void)snprintf(line, sizeof line, MACHINE_CLOCK_HEADER ": %" PRIu64 " %" PRIu64, now.wall_us, now.boot);
-        headers = curl_slist_append(headers, line);
+        headers = client_add_header(headers, line);
     }
     if (content_type != NULL) {
         (void)snprintf(line, sizeof line, "Content-Type: %s", content_type);
-        headers = curl_slist_append(headers, line);
+        headers = client_add_header(headers, line);
     }
-    if (client->remark != NULL && client->remark[0] != '\0') headers = curl_slist_append(headers, client->remark);
+    if (client->remark != NULL && client->remark[0] != '\0') headers = client_add_header(headers, client->remark);
     if (client->file.condition != NULL && client->file.condition[0] != '\0')
-        headers = curl_slist_append(headers, client->file.condition);
+        headers = client_add_header(headers, client->file.condition);
     return headers;
 }
 
 static void set_request(struct client *client, struct slice body) {
     CURL *curl = client->curl;
-    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, client->wants_list ? 0L : client->timeout_seconds);
-    if (client->wants_list) (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, client_take_list);
+    const bool has_other_limit = client->wants_list || client->bounds != NULL;
+    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, has_other_limit ? 0L : client->timeout_seconds);
     if (body.data != NULL) {
         (void)curl_easy_setopt(curl, CURLOPT_POST, 1L);
         (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)body.bytes);
@@ -379,7 +425,7 @@ static void set_request(struct client *client, struct slice body) {
     } else {
         (void)curl_easy_setopt(curl, CURLOPT_HTTPGET, 1L);
     }
-    if (client->progress != NULL || client->listener != NULL || client->wants_list) {
+    if (client->progress != NULL || client->listener != NULL || (client->wants_list && client->bounds == NULL)) {
         (void)curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
         (void)curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, report_progress);
         (void)curl_easy_setopt(curl, CURLOPT_XFERINFODATA, client);
@@ -392,8 +438,9 @@ static bool client_explain_tls(const struct client *client, CURLcode code, struc
     if (code == CURLE_PEER_FAILED_VERIFICATION)
         config_detail_set(
             ret_detail, "the certificate of %s is refused (%s); %s", client->base, client->error,
-            client->trust[0] != '\0'
-                ? "check the address and the file of authorities"
+            client->trust[0] != '\0' ? "check the address and the file of authorities"
+            : client->bounds != NULL
+                ? "for a private authority, give its certificate as ca_file"
                 : "for a private authority, give its certificate with --ca FILE (for `feed`, --member-ca FILE)");
     else if (code == CURLE_SSL_CACERT_BADFILE && client->trust[0] != '\0')
         config_detail_set(ret_detail, "%s is not a certificate in PEM", client->trust);
@@ -477,10 +524,7 @@ static size_t client_take_file_header(char *data, size_t size, size_t count, voi
     return size * count;
 }
 
-static void client_set_file(struct client *client, struct reply *reply) {
-    client->file.reply = reply;
-    (void)curl_easy_setopt(client->curl, CURLOPT_WRITEFUNCTION, client_take_file);
-    (void)curl_easy_setopt(client->curl, CURLOPT_WRITEDATA, client);
+static void client_set_file(struct client *client) {
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERFUNCTION, client_take_file_header);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERDATA, client);
     (void)curl_easy_setopt(client->curl, CURLOPT_ACCEPT_ENCODING, "gzip");
@@ -537,6 +581,57 @@ static void client_note_condition(const struct client *client, struct reply *rep
         (void)snprintf(reply->condition, sizeof reply->condition, "If-Modified-Since: %s", modified);
 }
 
+/* Sleeps until libcurl has something to do, or one of the bounds is reached. */
+static CURLcode client_sleep(struct client *client) {
+    const struct client_bounds *bounds = client->bounds;
+    struct curl_waitfd cancel = {.fd = bounds != NULL ? bounds->cancel_file : -1, .events = CURL_WAIT_POLLIN};
+    const uint64_t now_ms = client_now_ms();
+    if (bounds != NULL && now_ms >= bounds->until_ms) return CURLE_OPERATION_TIMEDOUT;
+    const int most_ms = bounds != NULL ? (int)num_min_u64(bounds->until_ms - now_ms, TICK_MS) : TICK_MS;
+    const CURLMcode code = curl_multi_poll(client->driver, &cancel, bounds != NULL ? 1 : 0, most_ms, NULL);
+    if (code != CURLM_OK) return code == CURLM_OUT_OF_MEMORY ? CURLE_OUT_OF_MEMORY : CURLE_RECV_ERROR;
+    if (cancel.revents == 0) return CURLE_OK;
+    client->failure.cause = CLIENT_CANCELLED;
+    return CURLE_ABORTED_BY_CALLBACK;
+}
+
+/* As curl_easy_perform, which can't be interrupted at once. */
+static CURLcode client_perform(struct client *client) {
+    if (client->driver == NULL) client->driver = curl_multi_init();
+    if (client->driver == NULL || curl_multi_add_handle(client->driver, client->curl) != CURLM_OK)
+        return CURLE_OUT_OF_MEMORY;
+    CURLcode code = CURLE_OK;
+    int running = 1;
+    while (code == CURLE_OK && running > 0) {
+        if (curl_multi_perform(client->driver, &running) != CURLM_OK) code = CURLE_OUT_OF_MEMORY;
+        if (code == CURLE_OK && running > 0) code = client_sleep(client);
+    }
+    if (code == CURLE_OK) {
+        const CURLMsg *end = curl_multi_info_read(client->driver, &running);
+        code = end != NULL ? end->data.result : CURLE_RECV_ERROR;
+    }
+    (void)curl_multi_remove_handle(client->driver, client->curl);
+    return code;
+}
+
+/* libcurl may have sent the request on a kept connection, and only then failed to make a new one. It counts all bytes. */
+static void client_note_failure(struct client *client, CURLcode code) {
+    static const struct {
+        CURLcode code;
+        enum client_cause cause;
+    } causes[] = {
+        {CURLE_OPERATION_TIMEDOUT, CLIENT_TIMED_OUT},      {CURLE_PEER_FAILED_VERIFICATION, CLIENT_STRANGER},
+        {CURLE_SSL_PINNEDPUBKEYNOTMATCH, CLIENT_STRANGER}, {CURLE_SSL_CACERT_BADFILE, CLIENT_STRANGER},
+        {CURLE_OUT_OF_MEMORY, CLIENT_OUT_OF_MEMORY},
+    };
+    long sent_bytes = 0;
+    client->failure.was_sent =
+        curl_easy_getinfo(client->curl, CURLINFO_REQUEST_SIZE, &sent_bytes) != CURLE_OK || sent_bytes > 0;
+    for (size_t i = 0; i < sizeof causes / sizeof *causes; i++)
+        if (code == causes[i].code && client->failure.cause == CLIENT_UNANSWERED)
+            client->failure.cause = causes[i].cause;
+}
+
 static enum status client_exchange(struct client *client, const char *path, struct slice body,
                                    const char *content_type, struct reply *ret_reply,
                                    struct config_detail *ret_detail) {
@@ -547,33 +642,38 @@ static enum status client_exchange(struct client *client, const char *path, stru
     struct reply reply = {0};
     size_t bytes = strlen(client->base) + strlen(path) + 1;
     char *url = malloc(bytes);
-    CHECK(url != NULL);
+    client->failure = (struct client_failure){url != NULL ? CLIENT_UNANSWERED : CLIENT_OUT_OF_MEMORY, false};
+    if (url == NULL) return config_refuse(ret_detail, STATUS_UNAVAILABLE, "out of memory");
     (void)snprintf(url, bytes, "%s%s", client->base, path);
     client->awaited = client_awaited_by(path);
     client->called_ms = client_now_ms();
     client->wants_list = client_is_list_path(path);
+    client->reply = &reply;
+    client->reply_bytes_max = client_reply_bytes_max(client);
     curl_easy_reset(client->curl);
-    set_common(client, url, &reply);
+    set_common(client, url);
     set_request(client, body);
     client_set_trust(client);
     (void)curl_easy_setopt(client->curl, CURLOPT_ERRORBUFFER, client->error);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERFUNCTION, client_take_header);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERDATA, &reply);
-    if (client->file.condition != NULL) client_set_file(client, &reply);
+    if (client->file.condition != NULL) client_set_file(client);
     struct curl_slist *headers = headers_of(client, content_type);
     (void)curl_easy_setopt(client->curl, CURLOPT_HTTPHEADER, headers);
     /* libcurl opens the file of authorities, which root may have named. */
     bool has_authorities = client->is_url && client->trust[0] != '\0';
     if (has_authorities) owner_enter(client->trust);
-    CURLcode code = curl_easy_perform(client->curl);
+    CURLcode code = headers != NULL ? client_perform(client) : CURLE_OUT_OF_MEMORY;
     if (has_authorities) owner_leave();
     /* The member may have changed its certificate during the handshake. Nothing was sent yet. */
-    if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH) code = curl_easy_perform(client->curl);
+    if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH) code = client_perform(client);
+    client->reply = NULL;
     if (code == CURLE_ABORTED_BY_CALLBACK) code = CURLE_OPERATION_TIMEDOUT;
     curl_slist_free_all(headers);
     free(url);
     if (code != CURLE_OK) {
         free(reply.text);
+        client_note_failure(client, code);
         client_explain_failure(client, code, ret_detail);
         return STATUS_UNAVAILABLE;
     }
@@ -592,7 +692,7 @@ enum status client_forward(struct client *client, const struct client_request *r
     return status;
 }
 
-static void reply_parse(struct reply *reply) {
+void reply_parse(struct reply *reply) {
     if (reply->text != NULL) reply->json = json_loadb(reply->text, reply->bytes, JSON_REJECT_DUPLICATES, NULL);
 }
 

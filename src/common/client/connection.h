@@ -55,6 +55,27 @@ struct client_request {
 typedef enum status client_relay(const struct client_request *request, struct reply *ret_reply,
                                  struct config_detail *ret_detail);
 
+/* For a client inside another's program, which must get its thread back. */
+struct client_bounds {
+    uint64_t until_ms; /* of client_now_ms; it replaces the timeout */
+    size_t reply_bytes_max;
+    int cancel_file; /* a call ends once this can be read */
+    bool withholds_token;
+};
+
+/* Why a call gave STATUS_UNAVAILABLE. */
+struct client_failure {
+    enum client_cause {
+        CLIENT_UNANSWERED, /* no connection, or a broken one */
+        CLIENT_TIMED_OUT,
+        CLIENT_CANCELLED,
+        CLIENT_STRANGER, /* its certificate of TLS is refused */
+        CLIENT_OVERSIZED,
+        CLIENT_OUT_OF_MEMORY,
+    } cause;
+    bool was_sent; /* so it may have taken effect */
+};
+
 static inline bool client_is_url(const char *text) {
     return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0;
 }
@@ -62,7 +83,7 @@ static inline bool client_is_url(const char *text) {
 /* Each of these makes a client, to be released with client_close. `owner` is the caller's own, and `token` is a token
  * file or NULL. A URL is "http://HOST:PORT" or "https://HOST[:PORT][/PATH]"; any other gives STATUS_USAGE. `ca` is a file of
  * the authorities to trust, or NULL for the system's. A member that is given by its directory must present the very key
- * that it has announced there, so neither authority nor host name matters. */
+ * that it has announced there, so neither authority nor host name matters. STATUS_NO_SPACE: memory has run out. */
 typedef enum status client_loader(const char *directory, struct node_config *ret_config,
                                   struct config_detail *ret_detail);
 enum status client_at_directory(const void *owner, const char *directory, client_loader *load, const char *token,
@@ -101,6 +122,10 @@ void client_waits_for(struct client *client, const char *what, uint64_t since_ms
 uint64_t client_now_ms(void);
 /* How long one call may take, in seconds, instead of 60. */
 void client_set_timeout(struct client *client, long seconds);
+/* For the calls to come. They are borrowed, and read anew for each. */
+void client_set_bounds(struct client *client, const struct client_bounds *bounds);
+/* Of the last call that failed. */
+struct client_failure client_last_failure(const struct client *client);
 
 /* GET if `body.data` is NULL, otherwise POST. `path` begins with '/'. Any reply, even a refusal, gives STATUS_OK;
  * release it with reply_free. Fails with STATUS_UNAVAILABLE or STATUS_TOO_LARGE, or with STATUS_BAD_FORMAT for a success
@@ -119,6 +144,8 @@ enum status client_get_file(struct client *client, const char *path, const char 
                             struct reply *ret_reply, struct config_detail *ret_detail) MUST_USE;
 /* A further header line for the calls to come, which is borrowed. NULL or empty: none. */
 void client_set_remark(struct client *client, const char *header);
+/* Gives a reply of client_call_text its `json`, if it is JSON. */
+void reply_parse(struct reply *reply);
 void reply_free(struct reply *reply);
 /* For libcurl's write callbacks: appends `piece` and a NUL to a body on the heap. Returns the bytes taken, or 0 if the
  * body would exceed `bytes_max`. */
