@@ -4,8 +4,8 @@ test('docs quickstarts', find_program('python3'), args: [files('test_quickstarts
 test('docs readme', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root(), '--readme'],
   env: {'CREDIMUS': credimus.full_path(), 'OWN_NETWORK': 'yes'}, suite: ['docs', 'cluster', 'main'], depends: credimus)
 # Sanitized builds leave the suite 'library' out: this page links a program of its own.
-test('docs questions', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root(), '--library', libcredimus],
-  env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'library', 'cluster'], depends: [credimus, libcredimus])
+test('docs questions', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root(), '--library', libcredimus, libcredimus_client],
+  env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'library', 'cluster'], depends: [credimus, libcredimus, libcredimus_client])
 test('docs cometbft', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root(), '--cometbft'],
   env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'cluster'], depends: credimus)
 

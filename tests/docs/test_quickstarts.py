@@ -1,11 +1,11 @@
 """Runs README.md and the tutorials of docs/ as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
-usage: test_quickstarts.py SOURCE_FOLDER [--readme | --cometbft | --library LIBCREDIMUS] [--write]    (CREDIMUS: the binary)
+usage: test_quickstarts.py SOURCE_FOLDER [--readme | --cometbft | --library LIBCREDIMUS LIBCREDIMUS_CLIENT] [--write]    (CREDIMUS: the binary)
 
 --readme runs only the README's shell commands, which takes no pip.
 --cometbft runs docs/operate/cometbft.md instead, or skips where CometBFT is not installed.
---library runs docs/use/questions.md instead, which compiles a program against that shared library.
+--library runs docs/use/questions.md instead, which compiles a program against those shared libraries.
 
 Ids, times, heights and sizes differ from run to run and may; probabilities, margins, thresholds and words may not. A line "..." stands
 for any lines, "..." within a line for any text. Three things differ from what a user types: `credimus testnet up`
@@ -34,7 +34,7 @@ from cluster import WATCHDOG_S, free_base_port  # pylint: disable=wrong-import-p
 from installed import python_with_module
 
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
-LIBRARY = pathlib.Path(sys.argv[sys.argv.index("--library") + 1]).resolve() if "--library" in sys.argv else None
+LIBRARIES = [pathlib.Path(name).resolve() for name in sys.argv[sys.argv.index("--library") + 1:][:2]] if "--library" in sys.argv else []
 PYTHON = None if COMETBFT or "--readme" in sys.argv else python_with_module("pandas", "scikit-learn")
 TUTORIALS = [["docs/use/input-formats.md"], ["docs/use/likelihoods.md"],
              ["README.md", "docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
@@ -98,9 +98,10 @@ def run_page(blocks, folder):
     base = free_base_port(2 * MEMBERS_MAX)
     environment = {"PATH": f"{tools}:{os.environ['PATH']}", "LC_ALL": "C.UTF-8", "HOME": str(work), "BASE_PORT": str(base + MEMBERS_MAX),
                    "TMPDIR": str(folder), "COMETBFT": COMETBFT}
-    if LIBRARY:
-        (folder / "credimus.pc").write_text(f"Name: credimus\nDescription: as built\nVersion: 0\nCflags: -I{SOURCE.resolve()}/include\n"
-                                            f"Libs: {LIBRARY} -Wl,-rpath,{LIBRARY.parent}\n")
+    if LIBRARIES:
+        linked = " ".join(f"{library} -Wl,-rpath,{library.parent}" for library in LIBRARIES)
+        for name in ("credimus", "credimus-client"):
+            (folder / f"{name}.pc").write_text(f"Name: {name}\nDescription: as built\nVersion: 0\nCflags: -I{SOURCE.resolve()}/include\nLibs: {linked}\n")
         environment["PKG_CONFIG_PATH"] = str(folder)
     end = '[ -z "${up:-}" ] || { kill -TERM $up; wait $up; }\n'
     try:
@@ -151,7 +152,7 @@ def main():
         sys.exit(0 if check_page(SOURCE / "docs" / "operate" / "cometbft.md") else 1)
     if "--readme" in sys.argv:
         sys.exit(0 if check_page(SOURCE / "README.md") else 1)
-    if LIBRARY:
+    if LIBRARIES:
         sys.exit(0 if check_page(SOURCE / "docs" / "use" / "questions.md") else 1)
     sys.exit(0 if all([check_page(*(SOURCE / name for name in names)) for names in TUTORIALS]) else 1)
 

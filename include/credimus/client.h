@@ -1,0 +1,154 @@
+/* libcredimus-client: a program takes part in a group, through a running member. It asks questions, reports evidence, and gets
+ * verdicts and proofs that have been verified against the group's keys. Build with `pkg-config --cflags --libs credimus-client`.
+ *
+ * - A client is for one thread at a time, except for credimus_client_cancel. Clients share nothing.
+ * - The library prints nothing, installs no signal handler, raises no SIGPIPE, and does not end the process.
+ * - Each call ends within its time. Until then it tries again by itself while the member is busy.
+ * - Repeating a write is safe: what the member has already counts once.
+ * - Arguments are borrowed for the call. Texts are UTF-8 without control characters. Amounts are in quanta of 1e-9 nat.
+ * - Zero a struct and set its `size` to its sizeof. Zeros are defaults, also for the fields that later releases will add. */
+#ifndef CREDIMUS_CLIENT_H
+#define CREDIMUS_CLIENT_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "credimus/evidence.h"
+#include "credimus/verify.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* A function that returns an int gives 0 or one of these. The numbers never change, but later releases may add others. After
+ * CREDIMUS_E_ARGUMENT and CREDIMUS_E_UNREACHABLE nothing was written. After any other error, a write may have landed. */
+enum {
+    CREDIMUS_E_UNDECIDED = 100,   /* the question has ended without a verdict; this is verified */
+    CREDIMUS_E_TIMEOUT = 101,     /* the member is silent or busy, it lacks a quorum, or the question is still open */
+    CREDIMUS_E_UNREACHABLE = 102, /* there is no connection to the member */
+    CREDIMUS_E_REFUSED = 103,     /* the member or the group says no, as to a wrong token or a late report */
+    CREDIMUS_E_UNTRUSTED = 104,   /* the server is not of this group, or what it sent does not verify */
+    CREDIMUS_E_PRUNED = 105,      /* this member does not keep that part of the log; another may */
+    CREDIMUS_E_ARGUMENT = 106,    /* an argument is missing or out of range, or a file that it names is unusable */
+    CREDIMUS_E_MEMORY = 107,      /* memory or file descriptors have run out */
+    CREDIMUS_E_CANCELLED = 108,   /* by credimus_client_cancel */
+    CREDIMUS_E_UNEXPECTED = 109   /* the verdict is verified, but does not meet the inquiry */
+};
+
+/* How far a write must have come before its call returns 0. */
+enum {
+    CREDIMUS_ACK_COMMITTED = 0, /* a quorum has ordered it, and the group has accepted it */
+    CREDIMUS_ACK_LOCAL = 1, /* it is on the member's disk; the group may still refuse it, as when it comes too late */
+    CREDIMUS_ACK_FINAL = 2  /* it is committed, and a quorum has signed the result */
+};
+
+struct credimus_client;
+
+/* Give either `directory` or `url`. */
+struct credimus_client_options {
+    size_t size;
+    const char *directory;    /* of a member on this machine; it supplies the address, the token and the genesis */
+    const char *url;          /* "https://HOST[:PORT][/PATH]" or "http://HOST:PORT" */
+    const char *token_file;   /* NULL: the directory's token, or with `url` none */
+    const char *ca_file;      /* with an https `url`, the authorities to trust, in PEM; NULL: the system's */
+    const char *genesis_file; /* or a trust file; required with `url`, since a server can't vouch for itself */
+    uint32_t timeout_ms;      /* for one call; 0: 30 seconds */
+};
+
+/* Reads the files, but does not connect, so the member need not run yet. The first call checks that it is of this group.
+ *
+ * `*client` is set even on failure, for credimus_client_error, and must be closed. It is NULL only without memory. */
+int credimus_client_open(const struct credimus_client_options *options, struct credimus_client **client);
+
+/* No other call on this client may be under way, not even a cancel. NULL is ignored. */
+void credimus_client_close(struct credimus_client *client);
+
+/* Ends the call that is under way, or else the next one, with CREDIMUS_E_CANCELLED. The client can then be used again. Any thread
+ * may call this, and so may a signal handler. NULL is ignored. */
+void credimus_client_cancel(struct credimus_client *client);
+
+/* Explains the last call in one line of printable ASCII. After a success that is empty, unless the member has a warning. Both
+ * strings last until the next call, and are never NULL, even if `client` is.
+ *
+ * `name`  receives a stable name: the member's, such as "QUESTION_CLOSED", or else the code's, such as "TIMEOUT" or "OK"; may be NULL
+ * `item`  receives the index of the reading at fault, or SIZE_MAX; may be NULL */
+const char *credimus_client_error(const struct credimus_client *client, const char **name, size_t *item);
+
+/* The keys against which this client verifies, for credimus_trust_report and its kin. It moves on to each later epoch that a verdict
+ * or a proof shows, and then refuses earlier ones. It lasts until the client is closed. NULL after a failed open. */
+const struct credimus_trust *credimus_client_trust(const struct credimus_client *client);
+
+/* A question has no owner, so no member can reword, close or reopen it. */
+struct credimus_question {
+    size_t size;
+    const char *title;
+    const char *subject;           /* all members who ask the same about it share one question; NULL: none */
+    const char *const *hypotheses; /* exactly one of which is true */
+    const int64_t *prior;          /* a log-probability for each; NULL: all are equal */
+    uint64_t deadline_us;          /* from when a third have reported; 0: a day, or an hour if it waits for all */
+    uint32_t hypotheses_count;     /* 2 to CREDIMUS_HYPOTHESES_MAX */
+    uint32_t one_in;               /* at most 1 question in so many gets a wrong verdict: 2 to a million; 0: 99 */
+    uint32_t is_independent;       /* not 0: no two members share evidence, so it adds up and decides sooner */
+    uint32_t waits_for_all;        /* not 0: until the deadline, a verdict needs a report from every member */
+};
+
+/* Returns once the question is committed. Asking the same again gives the same id, also after its verdict. */
+int credimus_client_ask(struct credimus_client *client, const struct credimus_question *question,
+                        uint8_t id[CREDIMUS_QUESTION_SIZE]);
+
+/* What was observed, which becomes one report. */
+struct credimus_reading {
+    size_t size;
+    const uint8_t *question; /* its id */
+    const char *observation; /* 1 to 128 bytes; a member reports on each name once in a question */
+    const int64_t *loglik;   /* one per hypothesis, at most 50 nats apart; with two, optionally just their ratio */
+    const uint8_t *content;  /* the hash of the data behind it, from credimus_hash; or NULL */
+    uint64_t observed_us;    /* since the Unix epoch; 0 if unknown */
+    uint32_t loglik_count;
+};
+
+/* The readings of one request, and of one call. A member recognises as many repeated ones as a call can have. */
+#define CREDIMUS_REQUEST_READINGS 16384
+#define CREDIMUS_READINGS_MAX     1000000
+
+/* Returns 0 only if every reading has reached `ack`. They may be for different questions. If the member refuses one, it takes
+ * none of that request; if the group does later, the others count. Requests go in order, and each has `timeout_ms`. */
+int credimus_client_tell(struct credimus_client *client, const struct credimus_reading *readings, size_t count,
+                         int ack);
+
+/* Takes this member's report back while the question is open. The observation's name can't be used again. */
+int credimus_client_retract(struct credimus_client *client, const uint8_t id[CREDIMUS_QUESTION_SIZE],
+                            const char *observation, int ack);
+
+/* Waits up to `wait_ms` for a verdict, also while the member restarts; with 0 it looks once. Returns 0 only if the certificate
+ * verifies, is about `id`, is decided, and meets the inquiry. An id from credimus_client_ask is the member's word, so let the inquiry
+ * demand the subject and the odds. On error the outputs are zeroed.
+ *
+ * `inquiry`      may be NULL
+ * `findings`     receives all that the certificate proves; may be NULL
+ * `certificate`  receives the file, for credimus_client_free; may be NULL, and then `certificate_size` too */
+int credimus_client_wait(struct credimus_client *client, const uint8_t id[CREDIMUS_QUESTION_SIZE],
+                         const struct credimus_inquiry *inquiry, uint32_t wait_ms, struct credimus_findings *findings,
+                         uint8_t **certificate, size_t *certificate_size);
+
+/* Fetches and verifies the proof that the member at the place `author` has sent this report, and that the group has logged it. That
+ * does not show that it counted: it may have come too late, or been retracted. credimus_trust_report reads the proof.
+ *
+ * `proof`  receives the file, for credimus_client_free; NULL on error */
+int credimus_client_prove(struct credimus_client *client, const uint8_t id[CREDIMUS_QUESTION_SIZE], uint32_t author,
+                          const char *observation, uint8_t **proof, size_t *proof_size);
+
+/* Reads any route of the HTTP API that answers with JSON or other text, such as "/v1/status". The answer is NOT verified.
+ *
+ * `path`  begins with a slash, is percent-encoded, and has at most 4,096 bytes
+ * `text`  receives the answer with a NUL, for credimus_client_free; NULL on error */
+int credimus_client_get(struct credimus_client *client, const char *path, char **text);
+
+/* Frees a certificate, a proof or a text, which outlive their client. NULL is ignored. */
+void credimus_client_free(void *memory);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

@@ -1,0 +1,26 @@
+# libcredimus-client: <credimus/client.h> as a shared and as a static library. It has its own copy of the rooms of `common` that it
+# needs, with their names hidden, and calls libcredimus like any other program.
+if get_option('python')
+  subdir_done()
+endif
+session_lib = static_library('session', 'opening.c', 'reads.c', 'requests.c', 'session.c', 'writes.c',
+  '../../verify/library/check.c', include_directories: wing_includes, dependencies: client_dep)
+
+session_map = meson.current_source_dir() / 'credimus-client.map'
+libcredimus_client = shared_library('credimus-client', objects: session_lib.extract_all_objects(recursive: false),
+  dependencies: client_dep, link_with: libcredimus,
+  link_args: ['-Wl,--version-script=' + session_map, '-Wl,--exclude-libs,ALL'], link_depends: session_map,
+  version: meson.project_version(), soversion: '0', install: true)
+libcredimus_client_static = custom_target('libcredimus-client.a',
+  input: [session_lib, client_lib, home_lib, text_lib, wire_lib, quorum_lib, codec_lib, crypto_lib, base_lib],
+  output: 'libcredimus-client.a',
+  command: [find_program('../../../scripts/archive-library'), '@OUTPUT@', '@INPUT@'],
+  env: {'CC': ' '.join(compiler.cmd_array())},
+  install: true, install_dir: get_option('libdir'), install_tag: 'devel')
+
+install_headers('../../../include/credimus/client.h', subdir: 'credimus')
+import('pkgconfig').generate(
+  name: 'credimus-client', filebase: 'credimus-client', version: meson.project_version(),
+  description: 'Ask a Credimus group, report evidence, and get verified verdicts',
+  libraries: ['-L${libdir}', '-lcredimus-client'], requires: 'credimus >= ' + meson.project_version(),
+  libraries_private: '-pthread', requires_private: ['libcurl', 'jansson'])

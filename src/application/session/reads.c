@@ -1,0 +1,163 @@
+/* A client's reads: verdicts and proofs, which are verified, and any other text, which is not.
+ *
+ * Invariant: what the member says in JSON decides only when to look. What a call returns rests on signatures. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "session/requests.h"
+
+enum { SESSION_PATH_BYTES_MAX = 4096 };
+
+/* Replaces `reply`. A file has a handover for each epoch, and so no small bound. */
+static int session_fetch(struct credimus_client *client, const char *path, struct reply *reply) {
+    reply_free(reply);
+    return requests_send(client, &(struct requests_message){.path = path, .reply_bytes_max = CLIENT_REPLY_BYTES_MAX},
+                         reply);
+}
+
+static void *session_hand_over(struct reply *file) {
+    void *data = file->text;
+    file->text = NULL;
+    return data;
+}
+
+/* The keys of a past epoch can sign anything, so they lose their say once a verified file has shown their successors. */
+static void session_follow(struct credimus_client *client, const struct reply *file) {
+    (void)credimus_trust_follow(client->trust, (const uint8_t *)file->text, file->bytes, client->scratch,
+                                sizeof client->scratch, &client->roster);
+}
+
+/* Verdicts. */
+
+struct session_wait {
+    char id[QUESTION_TEXT_BYTES];
+    struct credimus_inquiry inquiry;
+    struct reply certificate;
+};
+
+static int session_judge(struct credimus_client *client, struct slice file, const struct credimus_inquiry *inquiry,
+                         const char **ret_fault) {
+    return credimus_trust_judge(client->trust, file.data, file.bytes, inquiry, client->scratch,
+                                sizeof client->scratch, &client->findings, ret_fault);
+}
+
+/* A job that is set up wrongly must not wait for a verdict to hear so. */
+static int session_take_inquiry(struct credimus_client *client, const uint8_t *id,
+                                const struct credimus_inquiry *given, struct credimus_inquiry *ret_inquiry) {
+    const char *fault = "";
+    *ret_inquiry = given != NULL ? *given : (struct credimus_inquiry){0};
+    const struct credimus_demand demand = ret_inquiry->demand;
+    ret_inquiry->demand.question = id;
+    if (demand.kind != CREDIMUS_BELIEF || ret_inquiry->after != NULL)
+        return session_say(client, CREDIMUS_E_ARGUMENT, "inquiry: a question's certificate proves only a belief");
+    if (demand.question != NULL && memcmp(demand.question, id, CREDIMUS_QUESTION_SIZE) != 0)
+        return session_say(client, CREDIMUS_E_ARGUMENT, "inquiry: it demands another question than id");
+    if (session_judge(client, slice_of_text(""), ret_inquiry, &fault) != CREDIMUS_MISUSE) return 0;
+    return session_say(client, CREDIMUS_E_ARGUMENT, "inquiry: %s", fault);
+}
+
+static int session_is_open(struct credimus_client *client) {
+    (void)session_say(client, CREDIMUS_E_TIMEOUT, "the question is still open");
+    memcpy(client->outcome.name, "OPEN", sizeof "OPEN");
+    return session_hope_for(client, SESSION_PASSING);
+}
+
+/* An undecided question fails most demands, which would hide the cause. So one that fails is judged again without them. */
+static int session_judge_verdict(struct credimus_client *client, const struct session_wait *wait) {
+    const struct slice file = slice_of(wait->certificate.text, wait->certificate.bytes);
+    const struct credimus_inquiry plain = {.demand.question = wait->inquiry.demand.question};
+    const struct credimus_belief *belief = &client->findings.claim.belief;
+    const char *missed = "", *fault = "";
+    const int answer = session_judge(client, file, &wait->inquiry, &missed);
+    const bool is_valid = answer == CREDIMUS_HOLDS || (answer == CREDIMUS_UNEXPECTED &&
+                                                       session_judge(client, file, &plain, &fault) == CREDIMUS_HOLDS);
+    if (!is_valid)
+        return session_say(client, CREDIMUS_E_UNTRUSTED, "the certificate from %s is refused: %s",
+                           client_base(client->connection), answer == CREDIMUS_UNEXPECTED ? fault : missed);
+    session_follow(client, &wait->certificate);
+    if (belief->verdict.status != CREDIMUS_DECIDED)
+        return belief->is_open
+                   ? session_is_open(client)
+                   : session_say(client, CREDIMUS_E_UNDECIDED, "the question has ended without a verdict");
+    if (answer == CREDIMUS_HOLDS) return 0;
+    return session_say(client, CREDIMUS_E_UNEXPECTED, "the verdict is valid, but %s", missed);
+}
+
+/* The member keeps the JSON ready, while a certificate costs both sides. */
+static int session_look(struct credimus_client *client, void *context) {
+    struct session_wait *wait = context;
+    char path[sizeof "/v1/certificates/" + QUESTION_TEXT_BYTES];
+    struct reply question;
+    (void)snprintf(path, sizeof path, "/v1/questions/%s", wait->id);
+    int code = requests_send(
+        client, &(struct requests_message){.path = path, .reply_bytes_max = REQUESTS_ANSWER_BYTES_MAX}, &question);
+    if (code == 0) code = requests_parse(client, &question);
+    if (code == 0 && strcmp(reply_text(question.json, "status", ""), "open") == 0) code = session_is_open(client);
+    reply_free(&question);
+    SESSION_TRY(code);
+    (void)snprintf(path, sizeof path, "/v1/certificates/%s", wait->id);
+    SESSION_TRY(session_fetch(client, path, &wait->certificate));
+    return session_judge_verdict(client, wait);
+}
+
+int credimus_client_wait(struct credimus_client *client, const uint8_t id[CREDIMUS_QUESTION_SIZE],
+                         const struct credimus_inquiry *inquiry, uint32_t wait_ms, struct credimus_findings *findings,
+                         uint8_t **certificate, size_t *certificate_size) {
+    struct session_wait wait = {0};
+    uint8_t question[CREDIMUS_QUESTION_SIZE] = {0};
+    /* The id may lie in the findings of an earlier call. */
+    if (id != NULL) memcpy(question, id, sizeof question);
+    int code = session_begin(client);
+    if (code == 0 && id == NULL) code = session_say(client, CREDIMUS_E_ARGUMENT, "id: it is NULL");
+    if (code == 0 && certificate != NULL && certificate_size == NULL)
+        code = session_say(client, CREDIMUS_E_ARGUMENT, "certificate_size: it is NULL");
+    if (code == 0) code = session_take_inquiry(client, question, inquiry, &wait.inquiry);
+    bytes_to_hex(question, sizeof question, wait.id);
+    if (code == 0) code = requests_await(client, wait_ms, session_look, &wait);
+    if (code != 0) reply_free(&wait.certificate);
+    if (findings != NULL && code != 0) memset(findings, 0, sizeof *findings);
+    if (findings != NULL && code == 0) *findings = client->findings;
+    if (certificate_size != NULL) *certificate_size = wait.certificate.bytes;
+    if (certificate != NULL) *certificate = session_hand_over(&wait.certificate);
+    reply_free(&wait.certificate);
+    return code;
+}
+
+/* Other texts. */
+
+struct session_get {
+    const char *path;
+    struct reply answer;
+};
+
+static int session_get_text(struct credimus_client *client, void *context) {
+    struct session_get *get = context;
+    SESSION_TRY(session_fetch(client, get->path, &get->answer));
+    if (get->answer.text == NULL) get->answer.text = calloc(1, 1);
+    if (get->answer.text == NULL) return session_lack_memory(client);
+    if (strlen(get->answer.text) == get->answer.bytes) return 0;
+    return session_say(client, CREDIMUS_E_ARGUMENT, "path: the answer is not text");
+}
+
+static bool session_is_path(const char *path) {
+    const size_t bytes = path != NULL ? strnlen(path, SESSION_PATH_BYTES_MAX + 1) : 0;
+    for (size_t i = 0; i < bytes; i++)
+        if (path[i] <= ' ' || path[i] > '~' || path[i] == '#') return false;
+    return bytes > 0 && bytes <= SESSION_PATH_BYTES_MAX && path[0] == '/';
+}
+
+int credimus_client_get(struct credimus_client *client, const char *path, char **text) {
+    struct session_get get = {.path = path};
+    if (text != NULL) *text = NULL;
+    SESSION_TRY(session_begin(client));
+    if (text == NULL) return session_say(client, CREDIMUS_E_ARGUMENT, "text: it is NULL");
+    if (!session_is_path(path))
+        return session_say(client, CREDIMUS_E_ARGUMENT,
+                           "path: expected up to %d bytes that begin with a slash, and are percent-encoded",
+                           SESSION_PATH_BYTES_MAX);
+    const int code = requests_persist(client, session_get_text, &get);
+    if (code == 0) *text = session_hand_over(&get.answer);
+    reply_free(&get.answer);
+    return code;
+}

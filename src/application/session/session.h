@@ -1,0 +1,70 @@
+/* What is behind a `struct credimus_client`: the commands' connection, the group's keys, and the outcome of the last call.
+ *
+ * This room runs inside a stranger's program. So it checks every argument, takes a failed allocation for an error, and verifies
+ * only through the public functions of libcredimus, which may be of a later release. */
+#ifndef SESSION_SESSION_H
+#define SESSION_SESSION_H
+
+#include "client/connection.h"
+#include "credimus/client.h"
+
+enum { SESSION_NAME_BYTES = 48 };
+
+/* How long it is worth trying again after a failure. */
+enum session_hope {
+    SESSION_HOPELESS,
+    SESSION_MOMENT, /* the member may be a little behind another */
+    SESSION_RETURN, /* the member is gone, and may come back */
+    SESSION_PASSING,
+};
+
+struct session_outcome {
+    int code;
+    enum session_hope hope;
+    size_t item;
+    char name[SESSION_NAME_BYTES];
+    struct config_detail detail;
+};
+
+struct credimus_client {
+    struct client *connection; /* NULL: the open has failed */
+    struct client_bounds bounds;
+    uint32_t timeout_ms;
+    bool has_met;         /* the server has named our group, and no request has failed since */
+    bool may_have_landed; /* a write of the present call */
+    struct session_outcome outcome;
+    struct hash chain;
+    struct credimus_trust *trust;
+    /* Too large for the stack of a stranger's thread. */
+    struct genesis genesis;
+    struct credimus_findings findings;
+    struct credimus_roster roster;
+    uint8_t scratch[CREDIMUS_SCRATCH_SIZE];
+};
+
+/* Begins a public call: forgets the last outcome. Returns 0, or the error that keeps this client from making one. */
+int session_begin(struct credimus_client *client) MUST_USE;
+/* Notes a hopeless outcome under the code's name, and returns the code. With 0 the sentence is a warning. */
+int session_say(struct credimus_client *client, int code, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* The same with the member's name and sentence, from a problem of the API. */
+int session_quote(struct credimus_client *client, int code, const json_t *problem);
+/* Gives the outcome that was just noted some hope, and returns its code. */
+int session_hope_for(struct credimus_client *client, enum session_hope hope);
+int session_lack_memory(struct credimus_client *client);
+
+/* Copies a caller's struct, which begins with its size and may be of an earlier or later release. `least_bytes` is its size in
+ * the first release, and `what` its name. */
+int session_take_struct(struct credimus_client *client, const char *what, const void *given, size_t least_bytes,
+                        void *ret_struct, size_t bytes) MUST_USE;
+/* Demands 1 to `bytes_max` bytes of plain text. */
+int session_check_text(struct credimus_client *client, const char *what, const char *text, size_t bytes_max) MUST_USE;
+
+/* As TRY, for the public codes. */
+#define SESSION_TRY(expression)                                                                                      \
+    do {                                                                                                             \
+        const int session_code = (expression);                                                                       \
+        if (session_code != 0) return session_code;                                                                  \
+    } while (0)
+
+#endif
