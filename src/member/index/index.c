@@ -265,7 +265,7 @@ uint64_t index_used_bytes(struct index *index) {
 
 /* Events and background work. */
 
-/* Refusals in replayed blocks are in the ledger's notes already. */
+/* Refusals in replayed blocks are in the ledger's notes already, but those name only the newest few of a question. */
 void index_on_event(struct index *index, const struct replica_event *event) {
     if (event->kind == EVENT_BELIEF) {
         follow_note(index, event->change, event->height);
@@ -273,9 +273,11 @@ void index_on_event(struct index *index, const struct replica_event *event) {
         if (follow_hears(index, event->height)) moves_note(&index->moves, event->change);
     }
     if (event->kind == EVENT_EXECUTED) follow_executed(index, event->height);
+    const bool is_own_refusal = event->kind == EVENT_REFUSED && event->member == index->self;
+    if (is_own_refusal) dedup_refused(&index->dedup, (struct dedup_place){event->seq, event->item});
     if (!index->is_started) return;
     if (event->kind == EVENT_EXECUTED) remember_executed(index, event->height);
-    if (event->kind == EVENT_REFUSED && event->member == index->self) remember_refused(index, event);
+    if (is_own_refusal) remember_refused(index, event);
     recall_on_event(index, event);
     if (event->kind == EVENT_CERTIFIED) index_note_certified(index);
 }

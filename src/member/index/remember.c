@@ -12,7 +12,6 @@ enum { REFUSED_MAX = 1 << 20 };
 
 void remember_refused(struct index *index, const struct replica_event *event) {
     struct refused_list *list = &index->refused;
-    dedup_refused(&index->dedup, (struct dedup_place){event->seq, event->item});
     if (list->count == REFUSED_MAX) return;
     if (list->count == list->capacity) {
         size_t capacity = list->capacity == 0 ? 64 : 2 * list->capacity;
