@@ -14,6 +14,7 @@
 #include <stdint.h>
 
 #include "credimus/evidence.h"
+#include "credimus/report.h"
 #include "credimus/verify.h"
 
 #ifdef __cplusplus

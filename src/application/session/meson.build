@@ -5,6 +5,8 @@ if get_option('python')
 endif
 session_lib = static_library('session', 'opening.c', 'reads.c', 'requests.c', 'session.c', 'writes.c',
   '../../verify/library/check.c', include_directories: wing_includes, dependencies: client_dep)
+session_dep = declare_dependency(link_with: session_lib, include_directories: wing_includes,
+  dependencies: [client_dep, library_dep, arrays_dep])
 
 session_map = meson.current_source_dir() / 'credimus-client.map'
 libcredimus_client = shared_library('credimus-client', objects: session_lib.extract_all_objects(recursive: false),

@@ -124,6 +124,68 @@ int credimus_client_wait(struct credimus_client *client, const uint8_t id[CREDIM
     return code;
 }
 
+/* Proofs of reports. */
+
+struct session_prove {
+    const uint8_t *id;
+    uint32_t author;
+    const char *observation;
+    struct reply proof;
+};
+
+static int session_fetch_proof(struct credimus_client *client, struct session_prove *prove) {
+    char id[QUESTION_TEXT_BYTES], name[3 * OBSERVATION_BYTES_MAX + 1], path[sizeof name + 128];
+    bytes_to_hex(prove->id, CREDIMUS_QUESTION_SIZE, id);
+    path_escape(prove->observation, name);
+    (void)snprintf(path, sizeof path, "/v1/certificates/%s/report?author=%" PRIu32 "&observation=%s", id,
+                   prove->author, name);
+    const int code = session_fetch(client, path, &prove->proof);
+    /* Another member's report may still be on its way here. */
+    const bool is_absent =
+        code == CREDIMUS_E_PRUNED || strcmp(client->outcome.name, status_name(STATUS_UNKNOWN_OBSERVATION)) == 0;
+    return is_absent ? session_hope_for(client, SESSION_MOMENT) : code;
+}
+
+static int session_prove_report(struct credimus_client *client, void *context) {
+    struct session_prove *prove = context;
+    SESSION_TRY(session_fetch_proof(client, prove));
+    client->logged.size = sizeof client->logged;
+    const int reason =
+        credimus_trust_report(client->trust, (const uint8_t *)prove->proof.text, prove->proof.bytes, prove->id,
+                              prove->observation, client->scratch, sizeof client->scratch, &client->logged);
+    if (reason == 0 && client->logged.author == prove->author) {
+        session_follow(client, &prove->proof);
+        return 0;
+    }
+    const bool is_other = reason == 0 || strcmp(credimus_reason_name(reason), status_name(STATUS_WRONG_OUTCOME)) == 0;
+    return session_say(client, CREDIMUS_E_UNTRUSTED, "the proof from %s is refused: %s",
+                       client_base(client->connection),
+                       is_other ? "it is not of this report" : credimus_verify_text(reason));
+}
+
+int credimus_client_prove(struct credimus_client *client, const uint8_t id[CREDIMUS_QUESTION_SIZE], uint32_t author,
+                          const char *observation, uint8_t **proof, size_t *proof_size) {
+    struct session_prove prove = {.id = id, .author = author, .observation = observation};
+    if (proof != NULL) *proof = NULL;
+    if (proof_size != NULL) *proof_size = 0;
+    SESSION_TRY(session_begin(client));
+    SESSION_TRY(session_check_text(client, "observation", observation, OBSERVATION_BYTES_MAX));
+    if (id == NULL || proof == NULL || proof_size == NULL)
+        return session_say(client, CREDIMUS_E_ARGUMENT, "%s: it is NULL",
+                           id == NULL      ? "id"
+                           : proof == NULL ? "proof"
+                                           : "proof_size");
+    if (author >= MEMBERS_MAX)
+        return session_say(client, CREDIMUS_E_ARGUMENT, "author: expected a place from 0 to %d", MEMBERS_MAX - 1);
+    const int code = requests_persist(client, session_prove_report, &prove);
+    if (code == 0) {
+        *proof_size = prove.proof.bytes;
+        *proof = session_hand_over(&prove.proof);
+    }
+    reply_free(&prove.proof);
+    return code;
+}
+
 /* Other texts. */
 
 struct session_get {

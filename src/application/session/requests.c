@@ -72,6 +72,13 @@ static int requests_doubt(struct credimus_client *client, const struct reply *re
                        client_base(client->connection), reply->status);
 }
 
+/* The API has no name of its own for this. */
+static bool requests_is_pruned(const struct reply *reply) {
+    static const char words[] = "this member's history begins at height";
+    return strncmp(reply_detail(reply), words, sizeof words - 1) == 0 ||
+           strcmp(reply_text(reply->json, "verdict", ""), "dropped") == 0;
+}
+
 /* A proxy in front of a member that is down or slow answers without a problem of ours. */
 static int requests_explain_refusal(struct credimus_client *client, const struct reply *reply) {
     const bool is_members = json_is_string(json_object_get(reply->json, "error"));
@@ -82,9 +89,7 @@ static int requests_explain_refusal(struct credimus_client *client, const struct
                           client_base(client->connection), reply->status);
         return session_hope_for(client, SESSION_PASSING);
     }
-    if (json_is_true(json_object_get(reply->json, "pruned")) ||
-        strcmp(reply_text(reply->json, "verdict", ""), "dropped") == 0)
-        return session_quote(client, CREDIMUS_E_PRUNED, reply->json);
+    if (requests_is_pruned(reply)) return session_quote(client, CREDIMUS_E_PRUNED, reply->json);
     const bool is_unknown = strcmp(reply_error(reply), status_name(STATUS_UNKNOWN_QUESTION)) == 0;
     (void)session_quote(client, is_passing ? CREDIMUS_E_TIMEOUT : CREDIMUS_E_REFUSED, reply->json);
     return session_hope_for(client, is_passing ? SESSION_PASSING : is_unknown ? SESSION_MOMENT : SESSION_HOPELESS);
@@ -110,7 +115,9 @@ static int requests_exchange(struct credimus_client *client, const struct reques
 }
 
 int requests_parse(struct credimus_client *client, struct reply *reply) {
+    errno = 0;
     reply_parse(reply);
+    if (reply->json == NULL && errno == ENOMEM) return session_lack_memory(client);
     return json_is_object(reply->json) ? 0 : requests_doubt(client, reply);
 }
 
@@ -131,26 +138,14 @@ static int requests_compare_group(struct credimus_client *client, struct reply *
     return CREDIMUS_E_UNTRUSTED;
 }
 
-static int requests_ask_group(struct credimus_client *client) {
+static int requests_meet(struct credimus_client *client) {
     const struct requests_message message = {.path = "/v1/genesis", .reply_bytes_max = REQUESTS_ANSWER_BYTES_MAX};
     struct reply reply = {0};
     int code = requests_exchange(client, &message, &reply);
     if (code == 0) code = requests_compare_group(client, &reply);
+    client->has_met = code == 0;
     reply_free(&reply);
     return code;
-}
-
-/* Another group's member refuses our token, which would send the user looking in the wrong place. It may name its group without. */
-static int requests_meet(struct credimus_client *client) {
-    const int code = requests_ask_group(client);
-    client->has_met = code == 0;
-    if (strcmp(client->outcome.name, status_name(STATUS_UNAUTHORIZED)) != 0 || code == 0) return code;
-    const struct session_outcome refusal = client->outcome;
-    client->bounds.withholds_token = true;
-    const int second = requests_ask_group(client);
-    client->bounds.withholds_token = false;
-    if (second != CREDIMUS_E_UNTRUSTED && second != CREDIMUS_E_CANCELLED) client->outcome = refusal;
-    return client->outcome.code;
 }
 
 int requests_send(struct credimus_client *client, const struct requests_message *message, struct reply *ret_reply) {

@@ -38,6 +38,7 @@ struct credimus_client {
     /* Too large for the stack of a stranger's thread. */
     struct genesis genesis;
     struct credimus_findings findings;
+    struct credimus_logged logged;
     struct credimus_roster roster;
     uint8_t scratch[CREDIMUS_SCRATCH_SIZE];
 };

@@ -396,7 +396,7 @@ static struct curl_slist *headers_of(const struct client *client, const char *co
     char line[256];
     /* Without this libcurl asks for permission before a large body, and waits. */
     struct curl_slist *headers = curl_slist_append(NULL, "Expect:");
-    if (client->config.token[0] != '\0' && (client->bounds == NULL || !client->bounds->withholds_token)) {
+    if (client->config.token[0] != '\0') {
         (void)snprintf(line, sizeof line, "Authorization: Bearer %s", client->config.token);
         headers = client_add_header(headers, line);
         crypto_wipe(line, sizeof line);

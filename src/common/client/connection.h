@@ -60,7 +60,6 @@ struct client_bounds {
     uint64_t until_ms; /* of client_now_ms; it replaces the timeout */
     size_t reply_bytes_max;
     int cancel_file; /* a call ends once this can be read */
-    bool withholds_token;
 };
 
 /* Why a call gave STATUS_UNAVAILABLE. */
