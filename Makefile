@@ -266,8 +266,8 @@ tsan: ## the tests that start threads, under ThreadSanitizer
 	$(ENSURE) check
 	$(call configure,$(BUILD)-tsan,$(SANITIZED) -Db_sanitize=thread)
 	@scripts/run-tests $(BUILD)-tsan --rebuild --setup=long --suite transport --suite http
-	@$(NINJA) $(BUILD)-tsan credimus
-	@scripts/run-sanitized $(BUILD)-tsan 'cluster addresses' 'cluster kill' 'cluster follow'
+	@$(NINJA) $(BUILD)-tsan credimus tests/cluster/client_driver
+	@scripts/run-sanitized $(BUILD)-tsan 'cluster addresses' 'cluster kill' 'cluster follow' 'cluster client threads'
 
 valgrind: ## unit tests under valgrind
 	$(ENSURE) tools

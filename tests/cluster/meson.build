@@ -215,3 +215,11 @@ test('cluster real models', python, args: [files('test_models.py'), 'real'], env
   depends: credimus)
 test('cluster fit llmbar', python, args: [files('test_fit.py'), 'llmbar'], env: cluster_environment, suite: 'cluster',
   depends: credimus)
+
+# libcredimus-client is linked from its sources here, so that sanitizers see into it and its allocations can fail.
+client_driver = executable('client_driver', 'client_driver.c', dependencies: [session_dep, threads],
+  link_args: ['-Wl,--wrap=malloc', '-Wl,--wrap=calloc', '-Wl,--wrap=realloc', '-Wl,--wrap=curl_multi_perform'])
+foreach part : ['calls', 'troubles', 'liars', 'kill', 'threads', 'past']
+  test('cluster client ' + part, python, args: [files('test_client.py'), client_driver, part], env: cluster_environment,
+    suite: ['cluster'] + (part == 'calls' ? ['main'] : []), depends: credimus)
+endforeach
