@@ -340,7 +340,7 @@ def liars() -> None:
                 client.open(url=f"http://127.0.0.1:{server.server_port}", genesis_file=cluster.genesis)
                 check_false_files(client, say, asked, files)
                 check_false_answers(client, say)
-                # It dies with a write in hand. libcurl tries a new connection by itself, and reports only that this failed.
+                # It dies with a write in hand. libcurl tries a new connection, and reports only that this failed.
                 client.open(url=f"http://127.0.0.1:{server.server_port}", genesis_file=cluster.genesis, timeout_ms=5000)
                 say(lambda: (server.shutdown(), server.server_close())[1])
                 client.fails(TIMEOUT, "may have landed", "tell", id=asked, name="n", count=1, loglik=1)

@@ -52,10 +52,12 @@ static int requests_take_cancel(struct credimus_client *client) {
     return session_say(client, CREDIMUS_E_CANCELLED, "the call was cancelled");
 }
 
-static int requests_explain_failure(struct credimus_client *client, const struct config_detail *detail) {
+static int requests_explain_failure(struct credimus_client *client, bool needs_quorum,
+                                    const struct config_detail *detail) {
     switch (client_last_failure(client->connection).cause) {
     case CLIENT_TIMED_OUT:
-        (void)session_say(client, CREDIMUS_E_TIMEOUT, "no answer from %s in time", client_base(client->connection));
+        (void)session_say(client, CREDIMUS_E_TIMEOUT, "no answer from %s in time%s", client_base(client->connection),
+                          needs_quorum ? ", perhaps for want of a quorum" : "");
         return session_hope_for(client, SESSION_PASSING);
     case CLIENT_STRANGER:
     case CLIENT_OVERSIZED: return session_say(client, CREDIMUS_E_UNTRUSTED, "%s", detail->text);
@@ -108,7 +110,7 @@ static int requests_exchange(struct credimus_client *client, const struct reques
     if (status != STATUS_OK) {
         client->has_met = false;
         client->may_have_landed |= is_write && client_last_failure(client->connection).was_sent;
-        return requests_explain_failure(client, &detail);
+        return requests_explain_failure(client, message->needs_quorum, &detail);
     }
     client->may_have_landed |= is_write && ret_reply->status / 100 != 4;
     return ret_reply->status / 100 == 2 ? 0 : requests_explain_refusal(client, ret_reply);

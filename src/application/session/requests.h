@@ -12,6 +12,7 @@ struct requests_message {
     struct slice body; /* a write, unless `data` is NULL */
     const char *content_type;
     size_t reply_bytes_max;
+    bool needs_quorum; /* the member holds its answer back until it has one */
 };
 
 /* One try, after checking the server's group. Returns 0 for an answer of 2xx, which is not parsed, and otherwise notes the outcome.

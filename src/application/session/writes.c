@@ -80,8 +80,12 @@ static int session_post(struct credimus_client *client, void *context) {
     char path[SESSION_ROUTE_BYTES];
     struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/%s?ack=%s", write->route, write->ack);
-    const struct requests_message message = {
-        path, write->body, write->count > 0 ? "application/cbor-seq" : "application/json", REQUESTS_ANSWER_BYTES_MAX};
+    const struct requests_message message = {.path = path,
+                                             .body = write->body,
+                                             .content_type =
+                                                 write->count > 0 ? "application/cbor-seq" : "application/json",
+                                             .reply_bytes_max = REQUESTS_ANSWER_BYTES_MAX,
+                                             .needs_quorum = strcmp(write->ack, "local") != 0};
     int code = requests_send(client, &message, &reply);
     if (code == 0) code = session_judge_answer(client, write, &reply);
     if (code == CREDIMUS_E_REFUSED) client->outcome.item = session_find_refused(reply.json, write->count);
