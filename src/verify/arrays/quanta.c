@@ -8,8 +8,8 @@
 int credimus_quanta(double nats, int64_t *quanta) {
     if (quanta == NULL) return (int)STATUS_BAD_VALUE;
     if (isnan(nats)) return (int)STATUS_NOT_A_NUMBER;
-    const double nearest = round(nats * (double)QUANTA_PER_NAT);
-    if (fabs(nearest) >= 0x1p63) return (int)STATUS_OVERFLOW;
-    *quanta = (int64_t)nearest;
+    const double exact = nats * (double)QUANTA_PER_NAT;
+    if (fabs(exact) >= 0x1p63) return (int)STATUS_OVERFLOW;
+    *quanta = lround(exact);
     return (int)STATUS_OK;
 }
