@@ -99,10 +99,12 @@ static void make_final(struct bench_history *h) {
     hand_over(h, 1);
 }
 
-/* After many changes a member rests, until its ticks show that time has passed. */
+/* A block waits for the turn that saves the own vote. After many changes a member also rests, until its ticks show that time
+ * has passed. */
 static void await_execution(struct bench_history *h) {
     for (int ticks = 0; ticks < 100 && machine_height(replica_machine(h->replica)) < h->block.height; ticks++) {
         h->mono_us += 1000;
+        replica_flush(h->replica, now_of(h));
         replica_on_tick(h->replica, now_of(h));
     }
 }
