@@ -11,6 +11,7 @@ import os
 import random
 import re
 import signal
+import sqlite3
 import struct
 import subprocess
 import sys
@@ -148,6 +149,38 @@ def acknowledged_bans_stay() -> None:
         Cluster.wait_until(lambda: set(banned) <= set(alpha.run("export", "--format", "list").split()), "all bans")
 
 
+def an_old_ledger_is_rewritten_whole_or_not_at_all() -> None:
+    def page_size(*statements: str) -> int:
+        with contextlib.closing(sqlite3.connect(next(alpha.root.rglob("ledger.db")))) as ledger:
+            ledger.executescript(";".join(statements))
+            return int(ledger.execute("PRAGMA page_size").fetchone()[0])
+
+    banned = []
+    with machine() as alpha:
+        alpha.run(*FOUNDING)
+        alpha.serve()
+        for step in itertools.count():
+            banned.append(f"11.0.0.{step + 1}")
+            alpha.run("report", banned[-1])
+            cut(alpha, kept=KEEP_NOTHING)
+            page_size("PRAGMA journal_mode = DELETE", "PRAGMA page_size = 4096", "VACUUM", "PRAGMA journal_mode = WAL")
+            network.call("sync", "--file-system", str(alpha.root))
+            (alpha.work / "log").write_text("")
+            alpha.switch[LEFT] = step
+            alpha.start("start")
+            Cluster.wait_until(lambda: alpha.switch[HANGS], "the syncs run out")
+            has_ended = "rewrote the ledger" in (alpha.work / "log").read_text()
+            cut(alpha, kept=DICE.choice((KEEP_NAMES, KEEP_NOTHING)))
+            print(f"a cut at sync {step}", flush=True)
+            alpha.serve()
+            Cluster.wait_until(lambda: set(banned) <= set(alpha.run("export", "--format", "list").split()), "all bans")
+            assert "part of the ledger" not in (alpha.work / "log").read_text()
+            if has_ended:
+                break
+        cut(alpha, kept=KEEP_NOTHING)
+        assert step > 3 and page_size() == 1024
+
+
 def a_host_keeps_what_it_has_confirmed() -> None:
     with machine() as alpha, machine() as web:
         line, kernel, stranger = alpha.run(*FOUNDING).split()[-1], web.work / "set", "198.51.100.200"
@@ -181,7 +214,12 @@ def a_host_keeps_what_it_has_confirmed() -> None:
 network.enter()
 skips.require(skips.missing(MKFS) or (None if os.access("/dev/loop-control", os.W_OK) else "this takes loop devices"))
 print(f"SEED={SEED}", flush=True)
-for story in (a_host_keeps_what_it_has_confirmed, acknowledged_bans_stay, set_up_can_be_repeated):
+for story in (
+    a_host_keeps_what_it_has_confirmed,
+    acknowledged_bans_stay,
+    an_old_ledger_is_rewritten_whole_or_not_at_all,
+    set_up_can_be_repeated,
+):
     if sys.argv[2:] in ([], [story.__name__]):
         story()
         print("power:", story.__name__.replace("_", " "), flush=True)

@@ -1,6 +1,6 @@
 /* An SQLite VFS that gathers adjacent writes to a database and its WAL. SQLite makes two system calls for every page of a
- * commit, and one more when it folds the WAL; with this VFS a small commit takes one in all. The bytes in the files are the
- * same.
+ * commit, and one more when it folds the WAL; with this VFS a small commit takes one in all, and adjacent pages of a WAL are
+ * read together too. The bytes in the files are the same.
  *
  * Invariant: gathered bytes reach the file before anything else is done with it. A failed write may therefore be
  * reported by the sync, with the write's error code. So connections must use synchronous=FULL, and locking_mode=EXCLUSIVE,
@@ -10,6 +10,9 @@
 
 #include <sqlite3.h>
 #include <stdbool.h>
+
+/* What file systems and disks write as a whole. */
+enum { GATHER_BLOCK_BYTES = 4096 };
 
 /* Registers the VFS on top of the default one, once, and returns its name for sqlite3_open_v2. */
 const char *gather_vfs(void);

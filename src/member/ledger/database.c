@@ -31,6 +31,11 @@ enum status database_status(sqlite3 *database, int code) {
     }
 }
 
+bool database_sync_failed(sqlite3 *database) {
+    int code = sqlite3_extended_errcode(database);
+    return code == SQLITE_IOERR_FSYNC || code == SQLITE_IOERR_DIR_FSYNC;
+}
+
 void database_bind_number(sqlite3_stmt *statement, int parameter, uint64_t number) {
     (void)sqlite3_bind_int64(statement, parameter, (int64_t)number);
 }

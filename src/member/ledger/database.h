@@ -40,8 +40,10 @@ struct ledger_buffer {
 
 struct ledger {
     sqlite3 *database;
-    int file;       /* the same file, for ledger/fold.h */
-    int fold_pages; /* WAL size that triggers a fold */
+    int file;           /* the same file, for ledger/fold.h */
+    int fold_pages;     /* WAL size that triggers a fold */
+    int fold_pages_max; /* the same during a backup */
+    int log_pages;      /* committed to the WAL, and not yet folded */
     sqlite3_stmt *statements[STATEMENT_COUNT];
     sqlite3_stmt *held; /* its columns were handed out; reset by the next call */
     struct ledger_buffer contents;
@@ -74,6 +76,9 @@ struct ledger {
 
 /* The status of an SQLite result code (primary or extended) of this connection. */
 enum status database_status(sqlite3 *database, int code) MUST_USE;
+/* Whether the last error was that of a sync. Never retry one, whatever the cause: the kernel may have dropped the pages, and
+ * a retry would falsely succeed. */
+bool database_sync_failed(sqlite3 *database);
 
 /* Binding fails only when out of memory. The parameter then stays NULL, which every essential column rejects. */
 void database_bind_number(sqlite3_stmt *statement, int parameter, uint64_t number);

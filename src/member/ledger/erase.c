@@ -163,13 +163,10 @@ static enum status erase_rows(struct erase_search *search) {
     return status;
 }
 
-/* Rebuilds the file and truncates the WAL. The checkpoint's first column says whether it was blocked. */
+/* Rebuilds the file and truncates the WAL. */
 static enum status erase_rewrite(struct erase_search *search) {
-    uint64_t in_the_way = 1;
     enum status status = database_execute(search->ledger->database, "VACUUM");
-    if (status == STATUS_OK)
-        status = database_number(search->ledger->database, "PRAGMA wal_checkpoint(TRUNCATE)", &in_the_way);
-    if (status == STATUS_OK && in_the_way != 0) status = STATUS_LOCKED;
+    if (status == STATUS_OK) status = fold_and_truncate(search->ledger);
     if (status != STATUS_OK) ledger_say(search->ledger, status, "writing the file anew");
     return status;
 }

@@ -2,34 +2,61 @@
  * durable in the WAL, and the next commit tries again. */
 #include "ledger/fold.h"
 
+#include <limits.h>
 #include <sys/file.h>
 
+#include "disk/gather.h"
 #include "ledger/database.h"
+#include "ledger/neighbours.h"
 
 bool fold_keep_copies_away(struct ledger *ledger) { return flock(ledger->file, LOCK_EX | LOCK_NB) == 0; }
 
 void fold_allow_copies(struct ledger *ledger) { (void)flock(ledger->file, LOCK_UN); }
 
+/* The fold goes ahead without them if need be: on a full disk, only a fold makes room in the WAL. */
+static void fold_copy_neighbours(struct ledger *ledger) {
+    enum status status = neighbours_copy(ledger->database, (uint32_t)ledger->log_pages);
+    (void)status;
+}
+
+static enum status fold_now(struct ledger *ledger, int mode) {
+    fold_copy_neighbours(ledger);
+    int code = sqlite3_wal_checkpoint_v2(ledger->database, "main", mode, NULL, NULL);
+    if (code == SQLITE_OK) ledger->log_pages = 0;
+    return database_status(ledger->database, code);
+}
+
+enum status fold_and_truncate(struct ledger *ledger) { return fold_now(ledger, SQLITE_CHECKPOINT_TRUNCATE); }
+
 /* SQLite's commit hook. Folding errors don't fail the commit; they will come up again. */
 static int on_commit(void *context, sqlite3 *database, const char *name, int pages) {
     struct ledger *ledger = context;
+    (void)database;
+    (void)name;
+    ledger->log_pages = pages;
     if (pages < ledger->fold_pages) return SQLITE_OK;
     bool alone = fold_keep_copies_away(ledger);
-    if (!alone && pages < FOLD_PAGES_MAX) return SQLITE_OK;
-    (void)sqlite3_wal_checkpoint_v2(database, name, SQLITE_CHECKPOINT_PASSIVE, NULL, NULL);
+    if (!alone && pages < ledger->fold_pages_max) return SQLITE_OK;
+    (void)fold_now(ledger, SQLITE_CHECKPOINT_PASSIVE);
     if (alone) fold_allow_copies(ledger);
     return SQLITE_OK;
 }
 
 void fold_attend(struct ledger *ledger) {
-    ledger->fold_pages = FOLD_PAGES;
+    uint64_t page_bytes = 0;
+    if (database_number(ledger->database, "PRAGMA page_size", &page_bytes) != STATUS_OK)
+        page_bytes = GATHER_BLOCK_BYTES;
+    ledger->fold_pages = (int)(FOLD_BYTES / page_bytes);
+    ledger->fold_pages_max = (int)(FOLD_BYTES_MAX / page_bytes);
     (void)sqlite3_wal_hook(ledger->database, on_commit, ledger);
 }
 
-void fold_neglect(struct ledger *ledger) { (void)sqlite3_wal_hook(ledger->database, NULL, NULL); }
+void fold_neglect(struct ledger *ledger) { ledger->fold_pages = INT_MAX; }
 
 void fold_before_close(struct ledger *ledger) {
     if (ledger->database == NULL || ledger->file < 0) return;
-    if (!fold_keep_copies_away(ledger))
+    if (fold_keep_copies_away(ledger))
+        fold_copy_neighbours(ledger);
+    else
         (void)sqlite3_db_config(ledger->database, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
 }

@@ -5,14 +5,16 @@
 
 #include <stdbool.h>
 
+#include "base/status.h"
+
 struct ledger;
 
 enum {
     /* The log is folded from this size on. A short one is overwritten in place, which syncs faster than a growing
      * file. */
-    FOLD_PAGES = 500,
-    /* About 1 GiB. Beyond this the WAL is folded even during a backup, which detects that and fails. */
-    FOLD_PAGES_MAX = 262144,
+    FOLD_BYTES = 2000 * 1024,
+    /* Beyond this the WAL is folded even during a backup, which detects that and fails. */
+    FOLD_BYTES_MAX = 1024 * 1024 * 1024,
 };
 
 /* fold_attend enables automatic folding under the lock; fold_neglect disables it. */
@@ -21,6 +23,8 @@ void fold_neglect(struct ledger *ledger);
 /* Locks out backups until fold_allow_copies. False if one is running. */
 bool fold_keep_copies_away(struct ledger *ledger);
 void fold_allow_copies(struct ledger *ledger);
+/* Folds at once, and leaves an empty WAL. The caller keeps copies away. */
+enum status fold_and_truncate(struct ledger *ledger);
 /* Closing normally folds too. Call this first, so that the WAL is left in place during a backup. */
 void fold_before_close(struct ledger *ledger);
 

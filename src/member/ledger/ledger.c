@@ -19,6 +19,7 @@
 #include "ledger/folder.h"
 #include "ledger/mend.h"
 #include "ledger/reach.h"
+#include "ledger/repage.h"
 #include "ledger/tree.h"
 
 enum {
@@ -28,7 +29,7 @@ enum {
 };
 
 static const char SETTINGS[] =
-    "PRAGMA locking_mode = EXCLUSIVE;"
+    "PRAGMA locking_mode = EXCLUSIVE;" REPAGE_SETTINGS /* a file that has tables keeps its page size */
     "PRAGMA journal_mode = WAL;"
     "PRAGMA synchronous = FULL;"
     "PRAGMA foreign_keys = OFF;"
@@ -69,7 +70,6 @@ static enum status connect_database(struct ledger *ledger, const char *path, con
     if (status == STATUS_OK) status = database_execute(ledger->database, SETTINGS);
     segment_init(&ledger->segment, sqlite3_db_filename(ledger->database, "main"));
     if (status == STATUS_OK) status = segment_attach(ledger->database, ledger->segment.ledger_path);
-    fold_attend(ledger);
     return detail_explain(detail, status, "opening the ledger", sqlite3_errmsg(ledger->database));
 }
 
@@ -248,6 +248,7 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
     if (status == STATUS_OK) status = open_lock(ledger, path, &detail);
     if (status == STATUS_OK) status = connect_database(ledger, path, &detail);
     if (status == STATUS_OK) mend_log(ledger, path);
+    if (status == STATUS_OK) fold_attend(ledger);
     if (status == STATUS_OK) status = ledger_recognize_file(ledger, &detail);
     if (status == STATUS_OK) status = check_structure(ledger, &detail);
     if (status == STATUS_OK) status = check_meta(ledger, &detail);

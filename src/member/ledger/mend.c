@@ -89,6 +89,7 @@ void mend_log(struct ledger *ledger, const char *path) {
     (void)close(file);
     (void)snprintf(text, sizeof text, "its log is damaged, and only the first %" PRIu64 " pages of it can be used",
                    wal.taken);
+    ledger->log_pages = (int)wal.taken;
     if (wal.is_damaged) ledger_raise_doubt(ledger, text);
     if (status != STATUS_OK) ledger_raise_doubt(ledger, "its log can't be made durable");
 }
@@ -134,6 +135,6 @@ void mend_keep_doubt(struct ledger *ledger) {
     if (write_doubt(ledger) != STATUS_OK) return;
     /* Truncate the damaged WAL, or the next start would find the damage again. */
     if (!fold_keep_copies_away(ledger)) return;
-    (void)sqlite3_wal_checkpoint_v2(ledger->database, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
+    (void)fold_and_truncate(ledger);
     fold_allow_copies(ledger);
 }

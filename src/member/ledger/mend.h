@@ -4,7 +4,7 @@
  *   WAL and destroys the evidence.
  * - Linux never retries the pages of a failed sync, though reads still see them, and writes before a kill may be
  *   unsynced. So all of the WAL that SQLite accepts is rewritten and synced. This needs no failure marker, which a
- *   failing disk might reject too. It is quick: the WAL restarts every FOLD_PAGES pages, and a clean shutdown leaves
+ *   failing disk might reject too. It is quick: the WAL restarts every FOLD_BYTES, and a clean shutdown leaves
  *   none. */
 #ifndef LEDGER_MEND_H
 #define LEDGER_MEND_H

@@ -247,13 +247,6 @@ static void roll_back(struct ledger *ledger) {
     segment_roll_back(&ledger->segment);
 }
 
-/* Never retry a failed sync, whatever the cause: the kernel may have dropped the pages, and a retry would falsely
- * succeed. */
-static bool sync_failed(const struct ledger *ledger) {
-    int code = sqlite3_extended_errcode(ledger->database);
-    return code == SQLITE_IOERR_FSYNC || code == SQLITE_IOERR_DIR_FSYNC;
-}
-
 /* After a full disk, replays the step into a new transaction, ready to commit. */
 static enum status put_back(struct ledger *ledger) {
     ledger_say(ledger, STATUS_DISK_FULL, "committing");
@@ -271,7 +264,7 @@ static enum status try_commit(struct ledger *ledger) {
     if (status == STATUS_OK) status = round_prune(ledger);
     if (status == STATUS_OK) status = segment_sync(&ledger->segment);
     if (status == STATUS_OK) status = database_run(ledger->statements[STATEMENT_COMMIT]);
-    if (status == STATUS_DISK_FULL && !sync_failed(ledger)) return put_back(ledger);
+    if (status == STATUS_DISK_FULL && !database_sync_failed(ledger->database)) return put_back(ledger);
     if (status != STATUS_OK) ledger_fail(ledger, status, "committing");
     return ledger->failure;
 }

@@ -2,8 +2,8 @@
 
 #include "ledger/reach.h"
 
-/* Four views' worth, which in a small group fit one page of each table. */
-enum { ROWS_PER_PRUNE = 16 };
+/* A view's worth, so that in a small group each table stays within one page. */
+enum { ROWS_PER_PRUNE = 4 };
 
 static enum status round_add_row(struct ledger *ledger, sqlite3_stmt *statement) {
     if (ledger->now.rows_until_prune > 0) ledger->now.rows_until_prune--;

@@ -1,7 +1,7 @@
 /* The rows of the agreement's rounds: own votes, certificates and candidate blocks. Private to this room.
  *
  * They are obsolete once their view is executed, but deleting them in that commit would add six pages to it. So they
- * go every few views, in a commit that writes such rows anyway, and visits skip them meanwhile. For the same reason
+ * go with a later view, in a commit that writes such rows anyway, and visits skip them meanwhile. For the same reason
  * certificates wait for the commit, by which time a finalization is usually obsolete and is not written at all. */
 #ifndef LEDGER_ROUND_H
 #define LEDGER_ROUND_H

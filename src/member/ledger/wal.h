@@ -37,5 +37,11 @@ struct wal {
 enum status wal_begin(struct wal *wal, const uint8_t header[WAL_HEADER_BYTES]) MUST_USE;
 /* Takes the next `frame_bytes` bytes. Don't pass a partial frame. */
 void wal_frame(struct wal *wal, const uint8_t *frame);
+/* The number of a frame's page, from 1. */
+uint32_t wal_page(const uint8_t *frame);
+/* The size of the database in pages if the frame ends a commit, or else 0. */
+uint32_t wal_size(const uint8_t *frame);
+/* Writes the header of the next frame, whose page is in place, and takes that frame. */
+void wal_append(struct wal *wal, uint32_t page, uint32_t size, uint8_t *frame);
 
 #endif

@@ -20,6 +20,7 @@
 #include "home/directory.h"
 #include "home/keys.h"
 #include "home/reserve.h"
+#include "ledger/repage.h"
 #include "ledger/sift.h"
 #include "node/commitment.h"
 #include "node/peer_info.h"
@@ -339,6 +340,11 @@ static enum status open_ledger(struct node *node) {
                                      &node->ledger, detail, sizeof detail);
     if (status != STATUS_OK) node_log(LOG_ERROR, "%s", detail[0] != '\0' ? detail : status_text(status));
     if (status == STATUS_CORRUPT) tell_way_out(node, status);
+    TRY(status);
+    bool is_rewritten = false;
+    status = ledger_repage(node->ledger, &is_rewritten);
+    if (status != STATUS_OK) node_log(LOG_ERROR, "%s", ledger_error_text(node->ledger));
+    if (is_rewritten) node_log(LOG_INFO, "rewrote the ledger with smaller pages, so that small commits write less");
     return status;
 }
 

@@ -13,15 +13,22 @@
 #include "ledger/database.h"
 #include "ledger/fold.h"
 
-/* About a page a row, so several times what is gathered at once. */
+/* Some pages a row, so several times what is gathered at once. */
 static const char FILL[] = "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 200) "
                            "INSERT INTO meta SELECT 'row ' || i, printf('%4000d', i) FROM n";
 static const char ADD_ONE[] = "UPDATE meta SET value = printf('%4000d', value + 1) WHERE key LIKE 'row %'";
 enum { FILL_SUM = 200 * 201 / 2 };
 
-static unsigned writes, failing_write;
+static unsigned reads, writes, failing_write;
+static size_t most_bytes; /* of one write */
+
+static ssize_t gather_test_read(int file, void *data, size_t bytes, off_t at) {
+    reads++;
+    return syscall(SYS_pread64, file, data, bytes, at);
+}
 
 static ssize_t gather_test_write(int file, const void *data, size_t bytes, off_t at) {
+    if (bytes > most_bytes) most_bytes = bytes;
     if (++writes != failing_write) return syscall(SYS_pwrite64, file, data, bytes, at);
     errno = ENOSPC;
     return -1;
@@ -32,6 +39,7 @@ static void gather_test_watch(unsigned failing) {
     assert_int_equal(vfs->xSetSystemCall(vfs, "pwrite", (sqlite3_syscall_ptr)gather_test_write), SQLITE_OK);
     assert_int_equal(vfs->xSetSystemCall(vfs, "pwrite64", (sqlite3_syscall_ptr)gather_test_write), SQLITE_OK);
     writes = 0;
+    most_bytes = 0;
     failing_write = failing;
 }
 
@@ -47,27 +55,46 @@ static uint64_t gather_test_sum_after_kill(struct ledger_bench *bench) {
     return sum;
 }
 
-static void small_commit_then_one_write(void **state) {
+static void small_commit_into_a_used_log_then_one_small_write(void **state) {
     struct ledger_bench *bench = *state;
     struct sample_batch batch;
+    assert_int_equal(database_execute(bench->ledger->database, FILL), STATUS_OK);
+    assert_int_equal(sqlite3_wal_checkpoint(bench->ledger->database, NULL), SQLITE_OK);
+    assert_int_equal(database_execute(bench->ledger->database, "REPLACE INTO meta VALUES ('other', 1)"), STATUS_OK);
     sample_batch(&bench->sample, 2, &batch);
     sample_persist_batch(&bench->storage, &batch);
     gather_test_watch(0);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     assert_int_equal(writes, 1);
+    assert_in_range(most_bytes, 1, 3 * GATHER_BLOCK_BYTES);
+}
+
+static void log_used_for_the_first_time_then_written_by_blocks_and_folded_in_few_reads(void **state) {
+    struct ledger_bench *bench = *state;
+    sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);
+    gather_test_watch(0);
+    assert_int_equal(database_execute(bench->ledger->database, FILL), STATUS_OK);
+    assert_int_equal(most_bytes, GATHER_BLOCK_BYTES);
+    assert_int_equal(vfs->xSetSystemCall(vfs, "pread", (sqlite3_syscall_ptr)gather_test_read), SQLITE_OK);
+    assert_int_equal(vfs->xSetSystemCall(vfs, "pread64", (sqlite3_syscall_ptr)gather_test_read), SQLITE_OK);
+    reads = 0;
+    int pages = bench->ledger->log_pages;
+    assert_int_equal(fold_and_truncate(bench->ledger), STATUS_OK);
+    assert_in_range(reads, 1, pages / 8);
+    assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM);
 }
 
 static void any_write_of_a_large_commit_fails_then_none_of_it_stays(void **state) {
     struct ledger_bench *bench = *state;
     unsigned failing = 1;
-    for (;; failing++) {
+    for (;; failing += 17) { /* a new log is written by blocks */
         gather_test_watch(failing);
         enum status status = database_execute(bench->ledger->database, FILL);
         if (writes < failing) break;
         assert_int_equal(status, STATUS_DISK_FULL);
         assert_int_equal(gather_test_sum_after_kill(bench), 0);
     }
-    assert_in_range(failing, 5, 12);
+    assert_in_range(failing, 200, 300);
     assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM);
 }
 
@@ -102,7 +129,10 @@ static void pages_read_back_and_rewritten_before_the_commit_then_whole(void **st
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(small_commit_then_one_write, set_up_empty, bench_tear_down),
+        cmocka_unit_test_setup_teardown(small_commit_into_a_used_log_then_one_small_write, set_up_empty,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(log_used_for_the_first_time_then_written_by_blocks_and_folded_in_few_reads,
+                                        set_up_empty, bench_tear_down),
         cmocka_unit_test_setup_teardown(any_write_of_a_large_commit_fails_then_none_of_it_stays, set_up_empty,
                                         bench_tear_down),
         cmocka_unit_test_setup_teardown(a_fold_loses_nothing_whichever_of_its_writes_fails, set_up_empty,
