@@ -1,4 +1,4 @@
-"""What a report costs that comes alone, as a sensor sends it: four members, beside three nodes of etcd, which bear no liar.
+"""What a report costs that comes alone, as from a sensor: four members, beside three nodes of etcd, which bear no liar.
 
 All systems run at once and take turns report by report, so that a busy machine slows them alike. Bytes are those that a
 process dirties in the file system, so the temporary folder must be on a disk. This unpacks etcd without starting it:

@@ -6,7 +6,7 @@
 #include "ledger/database.h"
 #include "ledger/wal.h"
 
-struct neighbours {
+struct neighbours_job {
     sqlite3_file *file, *log;
     struct wal wal;      /* at its end */
     uint32_t file_pages; /* that are in the file, and remain after the fold */
@@ -19,17 +19,17 @@ struct neighbours {
 static int neighbours_page_bytes(const struct wal *wal) { return (int)wal->frame_bytes - WAL_FRAME_HEADER_BYTES; }
 
 static sqlite3_int64 neighbours_log_end(const struct wal *wal) {
-    return (sqlite3_int64)(WAL_HEADER_BYTES + wal->frames * wal->frame_bytes);
+    return WAL_HEADER_BYTES + (sqlite3_int64)wal->frames * (sqlite3_int64)wal->frame_bytes;
 }
 
-static enum status neighbours_read_frame(struct neighbours *n) {
+static enum status neighbours_read_frame(struct neighbours_job *n) {
     int code = n->log->pMethods->xRead(n->log, n->frame, (int)n->wal.frame_bytes, neighbours_log_end(&n->wal));
     if (code == SQLITE_OK) wal_frame(&n->wal, n->frame);
     return code == SQLITE_IOERR_SHORT_READ ? STATUS_NOT_FOUND : database_status(NULL, code);
 }
 
 /* Reads on to where SQLite's recovery would stop, so that no commit can be overwritten, whatever the caller believes. */
-static enum status neighbours_read_log(struct neighbours *n, uint32_t frames) {
+static enum status neighbours_read_log(struct neighbours_job *n, uint32_t frames) {
     struct wal end = n->wal;
     enum status status = STATUS_OK;
     while (!n->wal.has_stopped && (status = neighbours_read_frame(n)) == STATUS_OK) {
@@ -45,7 +45,7 @@ static enum status neighbours_read_log(struct neighbours *n, uint32_t frames) {
 }
 
 /* Each copy waits for the next, since the last one has to end the commit. */
-static enum status neighbours_append(struct neighbours *n, uint32_t next) {
+static enum status neighbours_append(struct neighbours_job *n, uint32_t next) {
     uint32_t page = n->waiting;
     int bytes = neighbours_page_bytes(&n->wal);
     sqlite3_int64 from = ((sqlite3_int64)page - 1) * bytes, to = neighbours_log_end(&n->wal);
@@ -61,7 +61,7 @@ static int neighbours_compare(const void *a, const void *b) {
     return (one > other) - (one < other);
 }
 
-static enum status neighbours_append_all(struct neighbours *n, uint32_t frames) {
+static enum status neighbours_append_all(struct neighbours_job *n, uint32_t frames) {
     uint32_t in_block = GATHER_BLOCK_BYTES / (uint32_t)neighbours_page_bytes(&n->wal);
     qsort(n->folded, frames, sizeof n->folded[0], neighbours_compare);
     for (uint32_t i = 0; i < frames;) {
@@ -75,7 +75,7 @@ static enum status neighbours_append_all(struct neighbours *n, uint32_t frames) 
     return neighbours_append(n, 0);
 }
 
-static enum status neighbours_copy_all(struct neighbours *n, uint32_t frames) {
+static enum status neighbours_copy_all(struct neighbours_job *n, uint32_t frames) {
     sqlite3_int64 bytes = 0;
     TRY(database_status(NULL, n->log->pMethods->xRead(n->log, n->frame, WAL_HEADER_BYTES, 0)));
     TRY(wal_begin(&n->wal, n->frame));
@@ -92,7 +92,7 @@ static enum status neighbours_copy_all(struct neighbours *n, uint32_t frames) {
 
 enum status neighbours_copy(sqlite3 *database, uint32_t frames) {
     if (frames == 0) return STATUS_OK;
-    struct neighbours *n = calloc(1, sizeof *n + (size_t)frames * sizeof n->folded[0]);
+    struct neighbours_job *n = calloc(1, sizeof *n + (size_t)frames * sizeof n->folded[0]);
     if (n == NULL) return STATUS_NO_SPACE;
     (void)sqlite3_file_control(database, "main", SQLITE_FCNTL_FILE_POINTER, (void *)&n->file);
     (void)sqlite3_file_control(database, "main", SQLITE_FCNTL_JOURNAL_POINTER, (void *)&n->log);
