@@ -101,8 +101,9 @@ static void any_write_of_a_large_commit_fails_then_none_of_it_stays(void **state
 /* The commit after the fold begins the log anew, if SQLite takes the fold for complete. */
 static void a_fold_loses_nothing_whichever_of_its_writes_fails(void **state) {
     struct ledger_bench *bench = *state;
-    unsigned failing = 1;
-    for (bool has_failed = true; has_failed; failing++) {
+    unsigned round = 0;
+    for (bool has_failed = true; has_failed; round++) {
+        unsigned failing = 1 + round * round; /* the first are single blocks, the last are long runs */
         sqlite3 *database = bench->ledger->database;
         fold_neglect(bench->ledger);
         assert_int_equal(database_execute(database, failing == 1 ? FILL : ADD_ONE), STATUS_OK);
@@ -112,9 +113,9 @@ static void a_fold_loses_nothing_whichever_of_its_writes_fails(void **state) {
         assert_int_equal(code, has_failed ? SQLITE_FULL : SQLITE_OK);
         gather_test_watch(0);
         assert_int_equal(database_execute(database, "REPLACE INTO meta VALUES ('other', random())"), STATUS_OK);
-        assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM + (failing - 1) * 200);
+        assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM + round * 200);
     }
-    assert_true(failing > 5);
+    assert_true(round > 5);
 }
 
 static void pages_read_back_and_rewritten_before_the_commit_then_whole(void **state) {

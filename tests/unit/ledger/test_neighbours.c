@@ -81,6 +81,7 @@ static void neighbours_test_cut_power(struct ledger_bench *bench) {
     memcpy(is_spoiled, disk.is_spoiled, sizeof is_spoiled);
     assert_false(disk.was_log_late);
     file_kill(bench->path, bench->ledger);
+    bench->ledger = NULL;
     int file = open(bench->path, O_WRONLY | O_CLOEXEC);
     for (off_t block = 0; block < NEIGHBOURS_TEST_BLOCKS; block++)
         if (is_spoiled[block])
