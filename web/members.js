@@ -14,6 +14,7 @@ const readProofs = is.object({
 /** @typedef {ReturnType<typeof readProofs>['proofs'][0]} Proof */
 
 const QUIET_MS = 3000;
+const ASKERS_SHOWN = 4;
 const SUSPICIONS = {
   drift: 'Drifts away from the others', sign: 'Always leans one way', collusion: 'Agrees suspiciously with another member',
   timing: 'Reports in step with another member', copying: 'Copies other members', omission: 'Skips observations',
@@ -38,9 +39,11 @@ function connectionOf({ member }) {
   return ms < QUIET_MS ? lamp('good', 'Connected') : lamp('warn', `Quiet for ${Math.round(ms / 1000)} s`);
 }
 
+/** @type {(share: number, tone?: string) => HTMLElement} */
+const meter = (share, tone) => html('span', { class: 'meter' }, bar(share, tone), `${Math.round(100 * share)}%`);
+
 /** @param {Member} who */
 function memberRow(who) {
-  const meter = (share, tone) => html('span', { class: 'meter' }, bar(share, tone), `${Math.round(100 * share)}%`);
   const { room } = group.status;
   const lane = group.status.lanes.find(({ member }) => member === who.member);
   return [
@@ -52,6 +55,26 @@ function memberRow(who) {
     lane && [batchNumber(lane.seq), lane.sealed ? ', sealed' : lane.forked && ', forked'],
   ];
 }
+
+/** The askers with the highest counts come first. @param {Member} who */
+function dissentRow(who) {
+  const { strikes, weight, alarmed, here, opposed } = who.dissent;
+  const askers = group.members.filter(({ member }) => opposed[member] > 0).sort((a, b) => opposed[b.member] - opposed[a.member]);
+  const counts = askers.slice(0, ASKERS_SHOWN).map((asker) =>
+    html('div', {}, `${opposed[asker.member]} of `, theirs(nameOf(asker)), `’s last ${asker.dissent?.window.questions}`));
+  return [[theirs(nameOf(who)), here.alarmed && [' ', html('span', { class: 'chip warn' }, alarmed ? 'Keeps opposing' : 'Keeps opposing here')]],
+    meter(weight, 'decided'), figure(strikes), meter(here.weight, 'decided'),
+    askers.length === 0 ? 'None' : [counts, askers.length > ASKERS_SHOWN && hint(`And at ${plural(askers.length - ASKERS_SHOWN, 'more asker')}`)]];
+}
+
+const hasDissent = () => group.members.length > 0 && group.members.every((who) => who.dissent);
+
+const dissentCard = () => hasDissent() && card('dissent', 'Weights on default questions',
+  table(['Member', 'Weight', 'Strikes', 'Weight here', 'Opposed verdicts'], group.members.map(dissentRow)),
+  hint('Strikes are the opposed verdicts that a third of the askers count. Above 6 they cost weight, and at 12 all of it. ',
+    'On this member’s own questions without a subject, its own count is enough: that is the weight here.'),
+  group.members.some((who) => who.dissent.here.alarmed)
+    && hint('Opposing verdicts is no proof of lying. Have the member’s model mended, and it regains its weight as the askers go on. Otherwise, remove it.'));
 
 /** @param {Member} who @param {Member['lists'][number]} list */
 function influenceRow(who, list) {
@@ -116,7 +139,9 @@ export function membersView() {
       html('div', { class: 'intro' }, html('h1', {}, 'Members'), html('p', { class: 'soft' }, membersSummary())),
       html('div', { class: 'card figures' }, membersFigures()),
       html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Room taken', 'Batches'], group.members.map(memberRow)),
-        hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.')),
+        hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.',
+          hasDissent() && ' These weights hold in panels, pools, plain juries and series. Default questions have their own.')),
+      dissentCard(),
       [...juries.values()].map((jury) => jurorsCard(jury, jurorWarnings(jury))), influenceCards(),
       card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0
         ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : noProofsHint())),

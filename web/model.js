@@ -131,6 +131,8 @@ export const readTopics = object({
   topics: listOf(object({ ...topicFields, subjects: count, listed: count, disputed: count }), PAGE_MAX), proposals: listOf(proposal, PROPOSALS_MAX),
 });
 
+const dissentFigures = { strikes: count, weight: share, alarmed: isTrue };
+
 export const straying = listOf(object({ name: maybe(text), topic: topicName, subject: text, missed: count, rounds: count }), 1024);
 
 export const ban = { subject: text, host: text, jail: maybe(text), since_us: maybe(number), until_us: number };
@@ -171,6 +173,7 @@ export const readMembers = object({
   quorum: count,
   members: perMember({
     weight: share, reputation: share, suspicion: share, reason: maybe(text), alarmed: isTrue, straying, proof: maybe(text),
+    dissent: maybe(object({ ...dissentFigures, here: object(dissentFigures), opposed: listOf(count, 256), window: object({ questions: count }) })),
     room_used: maybe(share), lists: maybe(listOf(influence, PAGE_MAX)),
   }),
 });

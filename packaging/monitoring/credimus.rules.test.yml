@@ -705,6 +705,40 @@ tests:
               description: >-
                 Either its model is off, or the majority has drifted and the bound no longer holds. `credimus status` names
                 it. True answers to some of the cases tell which.
+  - name: a member keeps opposing verdicts, as a sees it, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="member_dissents"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="member_dissents"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusMemberDissents
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "member_dissents"}
+            exp_annotations:
+              summary: "a member keeps opposing verdicts, as a sees it"
+              description: >-
+                It loses its weight on default questions. `credimus status` names it. That is no proof of lying: have its model
+                mended, or remove it.
+  - name: the promise on questions is void, as a sees it, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="promise_void"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="promise_void"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusPromiseVoid
+        exp_alerts:
+          - exp_labels: {severity: "critical", instance: "a", job: "credimus", cause: "promise_void"}
+            exp_annotations:
+              summary: "the promise on questions is void, as a sees it"
+              description: >-
+                A third of the members or more keep opposing verdicts, so their likelihoods are not true. Don't rely on verdicts
+                until their models are mended, or take a calibrated jury.
   - name: a host of a is in trouble, but only briefly at b
     interval: 1m
     input_series:

@@ -393,6 +393,26 @@ groups:
           description: >-
             Either its model is off, or the majority has drifted and the bound no longer holds. `credimus status` names
             it. True answers to some of the cases tell which.
+      - alert: CredimusMemberDissents
+        expr: credimus_cause{cause=~"member_dissents|member_dissents_here"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a member keeps opposing verdicts, as {{ $labels.instance }} sees it"
+          description: >-
+            It loses its weight on default questions. `credimus status` names it. That is no proof of lying: have its model
+            mended, or remove it.
+      - alert: CredimusPromiseVoid
+        expr: credimus_cause{cause="promise_void"} == 1
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the promise on questions is void, as {{ $labels.instance }} sees it"
+          description: >-
+            A third of the members or more keep opposing verdicts, so their likelihoods are not true. Don't rely on verdicts
+            until their models are mended, or take a calibrated jury.
       - alert: CredimusHostInTrouble
         expr: credimus_cause{cause=~"host_trouble|host_cloned"} == 1
         for: 10m

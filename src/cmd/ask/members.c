@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/num.h"
 #include "base/rules.h"
+#include "cmd/ask/dissent_table.h"
 #include "cmd/client/client.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
@@ -12,7 +12,7 @@
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
 
-enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48, CLOCK_ENTRIES_SHOWN = 16 };
+enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48, CLOCK_ENTRIES_PER_LINE = 16, CLOCK_COLUMN = NAME_COLUMNS + 3 * 8 };
 
 /* Below a fifth of its threshold a detector adds no suspicion (docs/trust/belief.md, "Weight"). */
 #define RATIO_SHOWN 0.2
@@ -120,11 +120,12 @@ static void members_print_challenges(const char *name, const json_t *owner) {
 
 /* A clock is by place, and vacant ones are left out. */
 static void members_print_clock(const json_t *members, const json_t *clock) {
-    for (size_t i = 0; i < num_min_size(json_array_size(members), CLOCK_ENTRIES_SHOWN); i++) {
+    for (size_t i = 0; i < json_array_size(members); i++) {
         const json_t *seq = json_array_get(clock, (size_t)reply_whole(json_array_get(members, i), "member"));
-        (void)printf("%s%lld", i == 0 ? "  " : " ", (long long)json_integer_value(seq));
+        if (i > 0 && i % CLOCK_ENTRIES_PER_LINE == 0) (void)printf("\n%*s", CLOCK_COLUMN, "");
+        (void)printf("%s%lld", i % CLOCK_ENTRIES_PER_LINE == 0 ? "  " : " ", (long long)json_integer_value(seq));
     }
-    (void)puts(json_array_size(members) > CLOCK_ENTRIES_SHOWN ? " ... (--json has all)" : "");
+    (void)putchar('\n');
 }
 
 /* A member on an earlier release has neither counts nor clocks. */
@@ -154,7 +155,15 @@ static void members_print_table(const json_t *answer) {
     if (reply_whole(answer, "rules") >= RULES_WITNESSES)
         (void)printf(
             "Lists ignore fractions of weight: there a member counts in full, unless there is a proof against it.\n");
+    if (reply_whole(answer, "rules") >= RULES_DISSENT)
+        (void)printf(
+            "These weights hold in panels, pools, plain juries and series. Default questions have their own, below.\n");
+    else if (reply_whole(answer, "rules") >= RULES_TRIMMED)
+        (void)printf(
+            "Before rules %d, a low weight does not weaken a liar on default questions, and nobody counts its dissent.\n",
+            RULES_DISSENT);
     rules_print(answer, members);
+    dissent_table_print(members, NAME_COLUMNS);
     case_view_print_jurors(json_object_get(answer, "juries"));
     members_print_conduct(answer, members);
     influence_view_print(members);
@@ -187,6 +196,7 @@ const struct command command_members = {
     .help = "Show each member's weight, reputation, suspicion and proofs of misbehaviour",
     .more = "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
             "challenges and revealed canaries; suspicion from detectors that every member computes from the log.\n"
+            "Default questions have weights of their own, which fall as a member keeps opposing verdicts.\n"
             "A table for each jury counts the cases that each member answered, missed and contradicted.\n"
             "The next table has each member's answers to challenges, and its signed vector clock.\n"
             "A further table for each list shows what each member holds back, cuts out, covers and takes up.",

@@ -81,6 +81,8 @@ static const char *const rules_changes[RULES_NEWEST + 1] = {
         "calibrated juries count the cases that have begun, certify their ballots, and can have --deadline and --early; a question with --one-in lapses if too few answer",
     [11] =
         "new juries can have --checkers, whose spot checks the group certifies; ballots that come after an early verdict are certified too; juries count the cases that ended without a quorum",
+    [12] =
+        "a member that keeps opposing verdicts is named, and loses its weight on new default questions; canaries and the detectors of panels no longer lower a weight there",
 };
 
 void rules_print_move(const json_t *group, json_int_t rules) {

@@ -5,7 +5,7 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "codec/cbor.h"
-#include "standing/standing.h"
+#include "standing/dissent.h"
 #include "text/text.h"
 #include "wire/group_check.h"
 #include "wire/renewal.h"
@@ -319,6 +319,7 @@ json_t *describe_item(uint32_t member, const struct item *item, struct slice byt
 /* The detector's name, or its number if this release doesn't know it. */
 static const char *detector_text(uint32_t detector, char buffer[16]) {
     if (detector >= 1 && detector <= DETECTORS) return detector_name((enum detector)(detector - 1));
+    if (detector == DISSENT_DETECTOR) return "dissent";
     (void)snprintf(buffer, 16, "%u", detector);
     return buffer;
 }

@@ -16,6 +16,7 @@
 #include "lab/first_asker.h"
 #include "lab/group.h"
 #include "lab/lists.h"
+#include "lab/opponents.h"
 #include "lab/precision.h"
 #include "lab/stations.h"
 #include "lab/sweep.h"
@@ -45,6 +46,7 @@ enum {
     OPTION_LISTS,
     OPTION_VERDICTS,
     OPTION_BIAS,
+    OPTION_DISSENT,
 };
 #define LAB_BIAS_QUANTA_MAX (50 * QUANTA_PER_NAT)
 enum { PANELS_DEFAULT = 300, PANELS_QUICK = 60, PANELS_MAX = 10000000, SEEDS_DEFAULT = 3, SEEDS_MAX = 100000 };
@@ -73,6 +75,7 @@ static const struct option_spec options[] = {
     {"verdicts", NULL, "count wrong verdicts under each rule instead, while a third lie; takes seconds with --quick",
      0},
     {"bias", "NATS,...", "with --verdicts: only let each liar tell a thousand lies of this size, like 0.001,0.1", 0},
+    {"dissent", NULL, "let liars oppose verdicts and frame honest members instead; takes seconds with --quick", 0},
     {0},
 };
 
@@ -326,6 +329,25 @@ static int lab_run_verdicts(const struct invocation *invocation) {
     return code == COMMAND_DONE && summary.exceeding > 0 ? COMMAND_REFUSED : code;
 }
 
+static int lab_run_dissent(const struct invocation *invocation) {
+    struct sweep_numbers members;
+    uint32_t broken = 0;
+    uint64_t seed;
+    for (uint32_t option = 0; option < OPTION_DISSENT; option++)
+        if (option_given(invocation, option) && option != OPTION_MEMBERS && option != OPTION_SEED &&
+            option != OPTION_QUICK)
+            return command_misuse(invocation, "--dissent takes only --members, --seed and --quick, not --%s",
+                                  options[option].name);
+    int code = list_of(invocation, OPTION_MEMBERS, "4,7,25", MEMBERS_MIN, MEMBERS_MAX, &members);
+    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_SEED, 0, UINT32_MAX, 1, &seed);
+    if (code != COMMAND_DONE) return code;
+    for (uint32_t i = 0; i < members.count; i++) {
+        if (i > 0) (void)putchar('\n');
+        broken += opponents_print_table(stdout, members.values[i], !option_given(invocation, OPTION_QUICK), seed);
+    }
+    return broken == 0 ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
 static int lab_run_lists(const struct invocation *invocation) {
     return lists_print_table(stdout, !option_given(invocation, OPTION_QUICK)) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
@@ -426,6 +448,7 @@ static bool lab_is_sweep(const struct invocation *invocation) {
 
 static int lab_run_command(const struct invocation *invocation) {
     static const uint32_t of_labels[] = {OPTION_LABELS, OPTION_TRUTH, OPTION_ADVERSARIES, OPTION_CANARIES};
+    if (option_given(invocation, OPTION_DISSENT)) return lab_run_dissent(invocation);
     if (option_given(invocation, OPTION_VERDICTS)) return lab_run_verdicts(invocation);
     if (option_given(invocation, OPTION_BIAS)) return command_misuse(invocation, "--bias needs --verdicts");
     if (lab_is_sweep(invocation)) return run_sweep(invocation);

@@ -125,14 +125,23 @@ static void sim_print_json(const struct sim_report *report, uint64_t seed, const
     const struct {
         const char *field;
         uint64_t count;
-    } counts[] = {{"virtual_us", report->virtual_us}, {"events", report->events},
-                  {"frames", report->frames},         {"bytes", report->bytes},
-                  {"heights", report->heights},       {"submitted", report->submitted},
-                  {"nullified", report->nullified},   {"faults", report->faults},
-                  {"crashes", report->crashes},       {"lies", report->lies},
-                  {"proofs", report->proofs},         {"settled_views", report->settled_views},
-                  {"verdicts", report->verdicts},     {"cases", report->cases},
-                  {"checks", report->checks},         {"lapsed_checks", report->lapsed_checks}};
+    } counts[] = {{"virtual_us", report->virtual_us},
+                  {"events", report->events},
+                  {"frames", report->frames},
+                  {"bytes", report->bytes},
+                  {"heights", report->heights},
+                  {"submitted", report->submitted},
+                  {"nullified", report->nullified},
+                  {"faults", report->faults},
+                  {"crashes", report->crashes},
+                  {"lies", report->lies},
+                  {"proofs", report->proofs},
+                  {"settled_views", report->settled_views},
+                  {"verdicts", report->verdicts},
+                  {"suspected", report->suspected},
+                  {"cases", report->cases},
+                  {"checks", report->checks},
+                  {"lapsed_checks", report->lapsed_checks}};
     json_t *json = json_pack("{s:b, s:o}", "ok", report->violation == NULL, "violation",
                              command_json_text(report->violation != NULL ? report->violation : ""));
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++)

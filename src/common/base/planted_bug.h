@@ -41,6 +41,7 @@
     X(STUCK_IN_RECOVERY, stuck_in_recovery)                                                                          \
     X(TRIMMED_BY_TODAYS_HEADS, trimmed_by_todays_heads)                                                              \
     X(TRIMMED_WITHOUT_WEIGHTS, trimmed_without_weights)                                                              \
+    X(STRIKES_BY_ONE_ASKER, strikes_by_one_asker)                                                                    \
     X(EXECUTED_BEFORE_OWN_VOTE, executed_before_own_vote)                                                            \
     X(ODDS_IGNORE_LIARS, odds_ignore_liars)                                                                          \
     X(DOCKET_SKIPS_UNDECIDED, docket_skips_undecided)                                                                \

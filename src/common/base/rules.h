@@ -7,7 +7,7 @@
  *   (calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
- * - Rules 5 to 11: the features named below.
+ * - Rules 5 to 12: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
  * after it, until no group uses it. */
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 11 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 12 };
 
 /* The first rules with each feature. */
 enum {
@@ -76,6 +76,8 @@ enum {
     RULES_LATE_BALLOTS = 11, /* a ballot that comes after an early seal can be certified */
     RULES_SPOT_CHECKS = 11,  /* a jury can have checkers, and certifies their spot checks */
     RULES_INQUORATE = 11,    /* a jury counts the cases that ended without a quorum, and whose ballots they lacked */
+
+    RULES_DISSENT = 12, /* opposing verdicts costs weight on trimmed questions, and canaries and detectors don't */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

@@ -30,7 +30,8 @@ static enum status load_parameters(struct reader *reader, uint32_t members,
     TRY(reader_u8(reader, &mode));
     if (hypotheses > HYPOTHESES_MAX) return STATUS_BAD_VALUE;
     p.hypotheses = hypotheses;
-    p.mode = mode & ~(uint32_t)(SAVED_STANDING | SAVED_SUPPORT | SAVED_WAITING | SAVED_OWNERLESS);
+    p.mode = mode & ~(uint32_t)(SAVED_STANDING | SAVED_SUPPORT | SAVED_WAITING | SAVED_OWNERLESS | SAVED_OWN_WEIGHTS);
+    p.has_own_weights = (mode & SAVED_OWN_WEIGHTS) != 0;
     p.is_ownerless = (mode & SAVED_OWNERLESS) != 0;
     p.waits_for_all = (mode & SAVED_WAITING) != 0;
     p.tracks_support = (mode & SAVED_SUPPORT) != 0;

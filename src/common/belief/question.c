@@ -41,7 +41,7 @@ enum status question_parameters_check(const struct question_parameters *paramete
     if (p->min_margin > MEMBERS_MAX || p->rho_thousandths > 1000) return STATUS_BAD_VALUE;
     if (p->min_support > MEMBERS_MAX || p->min_contributors > MEMBERS_MAX) return STATUS_BAD_VALUE;
     if (p->waits_for_all && (!p->tracks_support || p->lifetime_us > 0)) return STATUS_BAD_VALUE;
-    if (p->is_ownerless && !question_is_trimmed(p)) return STATUS_BAD_VALUE;
+    if ((p->is_ownerless || p->has_own_weights) && !question_is_trimmed(p)) return STATUS_BAD_VALUE;
     if (question_is_panel(p) && p->window_us == 0) return STATUS_BAD_VALUE;
     bool is_brief = p->window_us <= QUESTION_DURATION_MAX_US && p->deadline_us <= QUESTION_DURATION_MAX_US &&
                     p->lifetime_us <= QUESTION_DURATION_MAX_US;

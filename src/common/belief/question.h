@@ -78,6 +78,8 @@ struct question_parameters {
     bool waits_for_all;
     /* Only in a trimmed question. Its deadline is counted from when more members have reports in it than may lie. */
     bool is_ownerless;
+    /* Only in a trimmed question. It was asked under RULES_DISSENT, and so has weights of its own (standing/dissent.h). */
+    bool has_own_weights;
     /* Only in a trimmed question: n at the time of asking, and those of these members who have not left. */
     uint32_t heads;
     struct member_set asked;
@@ -148,6 +150,8 @@ struct question_context {
     uint32_t quorum;  /* q, 1 .. n */
     /* By place, 0 if vacant; HUBER_WEIGHT_ONE is one full member, <= HUBER_WEIGHT_MAX. */
     const uint32_t *weights;
+    /* Those of a question with has_own_weights, 0 .. HUBER_WEIGHT_ONE. `weights` then says only who counts at all. */
+    const uint32_t *own_weights;
     /* Called once for each sealed or void observation, in order. May be NULL. */
     void (*on_seal)(void *user, const struct question_seal *seal);
     /* Whether the batch of `member` that is being executed had seen batch `seq` of `other`; NULL: never. */
@@ -332,6 +336,9 @@ void question_evaluate(const struct question *question, const struct question_co
 /* What the result of a trimmed question rests on. The caller sets `places`, which must take in all who were asked. */
 void question_promise(const struct question *question, const struct question_context *context,
                       const struct question_result *result, struct promise *promise);
+
+/* The members whose total in a trimmed question favours some rival over `hypothesis` by at least `least` quanta. Weights don't enter. */
+struct member_set question_opposers(const struct question *question, uint32_t hypothesis, int64_t least);
 
 /* The contributors whose evidence goes beyond the cap of a QUESTION_POOL; 0 in any other mode. */
 uint32_t question_capped(const struct question *question, const struct question_context *context);

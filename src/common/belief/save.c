@@ -23,9 +23,10 @@ OUTLET_COVERS(struct panel_reports, sizeof(struct member_set) + 8);
 
 static void save_parameters(const struct question_parameters *p, struct outlet *outlet) {
     outlet_put_u8(outlet, (uint8_t)p->hypotheses);
-    outlet_put_u8(outlet, (uint8_t)(p->mode | (p->lifetime_us > 0 ? SAVED_STANDING : 0) |
-                                    (p->tracks_support ? SAVED_SUPPORT : 0) | (p->waits_for_all ? SAVED_WAITING : 0) |
-                                    (p->is_ownerless ? SAVED_OWNERLESS : 0)));
+    outlet_put_u8(outlet,
+                  (uint8_t)(p->mode | (p->lifetime_us > 0 ? SAVED_STANDING : 0) |
+                            (p->tracks_support ? SAVED_SUPPORT : 0) | (p->waits_for_all ? SAVED_WAITING : 0) |
+                            (p->is_ownerless ? SAVED_OWNERLESS : 0) | (p->has_own_weights ? SAVED_OWN_WEIGHTS : 0)));
     outlet_put_i64s(outlet, p->prior, p->hypotheses);
     outlet_put_u64(outlet, (uint64_t)p->cap);
     outlet_put_u64(outlet, (uint64_t)p->decide_at);

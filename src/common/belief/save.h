@@ -7,8 +7,15 @@
 /* Excluding an open observation's extra fields and an item's values. */
 enum { OBSERVATION_BYTES = HASH_BYTES + 1, ITEM_BYTES = HASH_BYTES + 5 };
 
-/* Flags in the mode: a lifetime follows; it tracks support, and min_support follows; it waits for all; it has no owner. */
-enum { SAVED_STANDING = 0x80, SAVED_SUPPORT = 0x40, SAVED_WAITING = 0x20, SAVED_OWNERLESS = 0x10 };
+/* Flags in the mode: a lifetime follows; it tracks support, and min_support follows; it waits for all; it has no owner; it has
+ * weights of its own. */
+enum {
+    SAVED_STANDING = 0x80,
+    SAVED_SUPPORT = 0x40,
+    SAVED_WAITING = 0x20,
+    SAVED_OWNERLESS = 0x10,
+    SAVED_OWN_WEIGHTS = 0x08
+};
 
 /* Whether entries can expire. They are then saved in queue order, without derived data. */
 static inline bool question_is_queued(const struct question *question) {

@@ -28,7 +28,7 @@ enum { TRIMMED_WEIGHT_ONE = 65536 };
 
 struct trimmed_row {
     const int64_t *totals; /* k summed log-likelihoods, times the table's scale; at most TOTAL_LIMIT_QUANTA in size */
-    uint32_t weight;       /* 1 .. TRIMMED_WEIGHT_ONE */
+    uint32_t weight;       /* 0 .. TRIMMED_WEIGHT_ONE; even at 0, what it says against a hypothesis counts in full */
 };
 
 struct trimmed_table {

@@ -9,7 +9,7 @@
 
 _Static_assert((int)TRIMMED_WEIGHT_ONE == (int)HUBER_WEIGHT_ONE, "weights have one unit");
 
-/* A member without weight counts as silent. */
+/* A member with a proof against it counts as silent. One whose own weight is 0 does not: losing its opposition would make verdicts. */
 static const int64_t *trimming_totals_of(const struct question *question, const struct question_context *context,
                                          uint32_t member) {
     return member < context->members && context->weights[member] > 0 ? pooling_told_by(question, member) : NULL;
@@ -19,6 +19,7 @@ static const int64_t *trimming_totals_of(const struct question *question, const 
 static void trimming_fill_table(const struct question *question, const struct question_context *context,
                                 struct trimmed_table *ret_table) {
     const struct question_parameters *parameters = &question->parameters;
+    const uint32_t *weights = parameters->has_own_weights ? context->own_weights : context->weights;
     ret_table->is_independent = parameters->mode == QUESTION_INDEPENDENT;
     ret_table->heads = PLANTED_BUG(TRIMMED_BY_TODAYS_HEADS) ? context->heads : parameters->heads;
     ret_table->hypotheses = ret_table->scale = parameters->hypotheses;
@@ -27,7 +28,7 @@ static void trimming_fill_table(const struct question *question, const struct qu
     ret_table->count = 0;
     for (uint32_t m = 0; m < context->members; m++) {
         const int64_t *totals = trimming_totals_of(question, context, m);
-        uint32_t weight = PLANTED_BUG(TRIMMED_WITHOUT_WEIGHTS) ? TRIMMED_WEIGHT_ONE : context->weights[m];
+        uint32_t weight = PLANTED_BUG(TRIMMED_WITHOUT_WEIGHTS) ? TRIMMED_WEIGHT_ONE : weights[m];
         if (totals != NULL) ret_table->rows[ret_table->count++] = (struct trimmed_row){totals, weight};
     }
 }
@@ -70,4 +71,15 @@ void question_promise(const struct question *question, const struct question_con
         promise->totals[m] = trimming_totals_of(question, context, m) != NULL
                                  ? trimmed_total(&table, row++, result->top, result->runner_up)
                                  : PROMISE_SILENT;
+}
+
+struct member_set question_opposers(const struct question *question, uint32_t hypothesis, int64_t least) {
+    const uint32_t k = question->parameters.hypotheses;
+    struct member_set opposers = {{0}};
+    for (uint32_t m = 0; m < question->pooling.members; m++) {
+        const int64_t *totals = pooling_told_by(question, m);
+        for (uint32_t rival = 0; rival < k && totals != NULL; rival++)
+            if (totals[rival] - totals[hypothesis] >= least * k) member_set_add(&opposers, m);
+    }
+    return opposers;
 }

@@ -42,7 +42,9 @@ static void challenge_round_record_outcome(struct challenge_round *round, struct
 /* No network fault can cause a wrong answer from a member that holds the log and computes correctly. */
 enum status challenge_round_answer(struct challenge_round *round, struct standing *standing, uint32_t member,
                                    uint64_t challenge, const struct hash *digest) {
-    TRY(challenge_round_check(round, member, challenge));
+    const enum status status = challenge_round_check(round, member, challenge);
+    if (status == STATUS_EXPIRED) standing_on_late_answer(standing, member);
+    TRY(status);
     bool is_right = hash_equal(digest, &round->expected[member]);
     round->answered[member / 64] |= UINT64_C(1) << (member % 64);
     challenge_round_record_outcome(round, standing, member, is_right ? CHALLENGE_RIGHT : CHALLENGE_WRONG);

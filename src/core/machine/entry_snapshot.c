@@ -98,6 +98,7 @@ static bool question_fits(const struct setting *setting, const struct question_p
                           const struct record_belief *belief) {
     uint32_t hypotheses = belief->about.is_number ? 2 : belief->hypotheses_count;
     if (setting->rules < 3 && !about_is_plain(&belief->about)) return false;
+    if (setting->rules < RULES_DISSENT && parameters->has_own_weights) return false;
     if (parameters->tracks_support && !belief->has_terms) return false;
     if (belief->about.is_number && belief->tolerance != parameters->decide_at) return false;
     return parameters->hypotheses == hypotheses && parameters->lifetime_us == belief->about.lifetime_us &&

@@ -73,6 +73,7 @@ void epoch_resume(struct machine *machine) {
     machine->setting.context.readings_max = epoch_readings_max(&machine->setting);
     machine->setting.context.dates_readings = roster->rules >= RULES_READINGS;
     standing_begin_epoch(machine->standing, roster->rules);
+    dissent_begin_epoch(machine->dissent, &machine->setting.present);
 }
 
 void epoch_init(struct machine *machine) {

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "machine/entry_room.h"
+#include "machine/opposition.h"
 #include "machine/ownerless.h"
 #include "machine/state.h"
 
@@ -180,6 +181,7 @@ static void forgetting_forget(struct machine *machine, const struct question_id 
     entry->is_forgotten = true;
     if (entry->is_ownerless && entry->question == NULL) tombstones_add(machine->tombstones, id);
     entry_belief(entry, &belief);
+    if (entry->question != NULL) opposition_on_end(machine, entry, &belief, &(struct member_set){{0}});
     machine_tell_change(machine, index, &belief, ports);
     if (entry->family != ENTRY_NO_FAMILY) forgetting_dissolve(machine, entry->family);
     forgetting_release(machine, index);

@@ -1,6 +1,6 @@
 /* Executes a block (docs/trust/protocol.md 5). The order of leaves is part of the log format: batch headers in execution
  * order, proofs, renewals, verdicts in the order of the questions, those of subjects with full ballot boxes among them, each jury's
- * last box and ended spot check, calibrations of closed families, detector alarms, the next roster if the epoch ends, and one state record.
+ * last box and ended spot check, calibrations of closed families, detector alarms, alarms of dissent, the next roster if the epoch ends, and one state record.
  *
  * Invariants: questions are evaluated once, at the end of the block and in the registry's order, so it does not matter how
  * evidence is split among its batches. Every block adds at least one leaf. */
@@ -11,6 +11,7 @@
 #include "codec/cbor.h"
 #include "machine/entry_room.h"
 #include "machine/opinions.h"
+#include "machine/opposition.h"
 #include "machine/order.h"
 #include "machine/ownerless.h"
 #include "machine/state.h"
@@ -113,7 +114,10 @@ static enum status execute_ask(struct machine *machine, uint32_t member, const s
     struct question_entry entry;
     uint64_t index;
     item_question_id(member, hashed->bytes, &id);
-    if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_QUESTION_EXISTS;
+    if (machine_find_question(machine, &id, &index) == STATUS_OK) {
+        opposition_on_ask(machine, member, &id);
+        return STATUS_QUESTION_EXISTS;
+    }
     if (machine_ask_is_subject(machine, ask)) return subjects_execute(machine, &id, member, hashed);
     TRY(ownerless_check_ask(machine, &machine->membership.roster, &id, ask));
     TRY(machine_check_ask(machine, &machine->setting, member, ask));
@@ -124,6 +128,7 @@ static enum status execute_ask(struct machine *machine, uint32_t member, const s
     if (ask->family.bytes > 0)
         families_add(&machine->families, &machine->registry, machine->registry.count - 1, member, ask);
     forgetting_review(machine, machine->registry.count - 1);
+    opposition_on_ask(machine, member, &id);
     return STATUS_OK;
 }
 
@@ -149,6 +154,7 @@ static enum status execute_reveal(struct machine *machine, const struct machine_
     if (status == STATUS_OK) {
         machine->asked[entry->asker].opened++;
         score_canary(machine, entry);
+        opposition_on_reveal(machine, entry);
     }
     return status;
 }
@@ -392,7 +398,8 @@ static void settle_questions(struct machine *machine, const struct machine_ports
         machine->watch.family = detectors_of(entry);
         bool was_open = entry->question != NULL;
         if (was_open) {
-            entry_settle(&machine->setting, entry, &belief);
+            const struct member_set opposers = entry_settle(&machine->setting, entry, &belief);
+            if (entry->question == NULL) opposition_on_end(machine, entry, &belief, &opposers);
         } else {
             entry_rest(&machine->setting, entry, &belief);
         }
@@ -423,20 +430,25 @@ static void close_families(struct machine *machine, const struct machine_ports *
     }
 }
 
+void machine_append_alarm(struct machine *machine, const struct record_suspicion *suspicion,
+                          const struct machine_ports *ports) {
+    uint8_t bytes[RECORD_SUSPICION_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    record_suspicion_put(&writer, suspicion);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    append_leaf(machine, ports, writer_slice(&writer));
+    machine->alarms++;
+}
+
 static void append_alarms(struct machine *machine, const struct machine_ports *ports) {
     struct standing_alarm alarm;
     while (standing_take_alarm(machine->standing, &alarm)) {
-        uint8_t bytes[RECORD_SUSPICION_BYTES_MAX];
-        struct writer writer = writer_of(bytes, sizeof bytes);
-        struct record_suspicion suspicion = {.member = alarm.member,
-                                             .detector = 1 + (uint32_t)alarm.detector,
-                                             .family = alarm.family,
-                                             .ratio = alarm.ratio,
-                                             .height = machine->setting.height};
-        record_suspicion_put(&writer, &suspicion);
-        CHECK(writer_status(&writer) == STATUS_OK);
-        append_leaf(machine, ports, writer_slice(&writer));
-        machine->alarms++;
+        const struct record_suspicion suspicion = {.member = alarm.member,
+                                                   .detector = 1 + (uint32_t)alarm.detector,
+                                                   .family = alarm.family,
+                                                   .ratio = alarm.ratio,
+                                                   .height = machine->setting.height};
+        machine_append_alarm(machine, &suspicion, ports);
     }
 }
 
@@ -455,6 +467,7 @@ static void settle_members(struct machine *machine, const struct hash *block_has
     standing_expire_strays(machine->standing, machine->setting.now_us);
     standing_end_block(machine->standing, machine->setting.height, is_enhanced);
     append_alarms(machine, ports);
+    opposition_end_block(machine, ports);
     members_update(machine);
     sweep_watch_weights(machine);
 }
@@ -528,6 +541,7 @@ void machine_execute(struct machine *machine, const struct block *block, const s
     machine->setting.now_us = block_time_us(machine, block, batches, batches_count);
     machine->setting.height = block->height;
     membership_expire(&machine->membership, machine->setting.now_us);
+    dissent_expire(machine->dissent, machine->setting.now_us);
     machine->view = block->view;
     machine->block = *block_hash;
     machine->work += (uint64_t)machine_heads(machine) * SNAPSHOT_SIGNATURE;

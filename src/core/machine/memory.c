@@ -20,6 +20,7 @@ struct sizes {
     size_t topics;
     size_t families;
     size_t standing;
+    size_t dissent;
     size_t watch;
     size_t history;
     size_t members;
@@ -56,6 +57,7 @@ static struct sizes sizes_of(const struct genesis *genesis, uint32_t places) {
                   arena_rounded(2 * sizeof(struct tombstones)) + sealed_ids_bytes(genesis->state_bytes_max),
         .families = families_bytes(places, questions_capacity(genesis->state_bytes_max)),
         .standing = arena_rounded(standing_bytes(places)),
+        .dissent = arena_rounded(dissent_bytes()),
         .watch = watch_bytes(places),
         .history = lane_history_bytes(places),
         .members = arena_rounded(merkle_tree_bytes(places)),
@@ -69,8 +71,9 @@ static struct sizes sizes_of(const struct genesis *genesis, uint32_t places) {
 
 size_t machine_bytes(const struct genesis *genesis) {
     struct sizes sizes = sizes_of(genesis, genesis->members);
-    return sizes.machine + sizes.registry + sizes.topics + sizes.families + sizes.standing + sizes.watch +
-           sizes.history + sizes.members + sizes.order + sizes.scratch + sizes.pool + sizes.preview + sizes.pages;
+    return sizes.machine + sizes.registry + sizes.topics + sizes.families + sizes.standing + sizes.dissent +
+           sizes.watch + sizes.history + sizes.members + sizes.order + sizes.scratch + sizes.pool + sizes.preview +
+           sizes.pages;
 }
 
 static void init_setting(struct machine *machine) {
@@ -86,6 +89,8 @@ static void init_setting(struct machine *machine) {
         .budget = genesis->state_bytes_max,
         .accounts = &machine->accounts,
         .tables = &machine->tables,
+        .dissent = machine->dissent,
+        .base_weights = standing_base_weights(machine->standing),
     };
     machine->accounts.budget_most = genesis->state_bytes_max;
 }
@@ -133,6 +138,7 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     machine->tombstones = arena_need(&arena, 2 * sizeof(struct tombstones));
     families_init(&machine->families, &arena, genesis->members, questions_capacity(genesis->state_bytes_max));
     machine->standing = standing_init(arena_need(&arena, sizes.standing), sizes.standing, genesis->members);
+    machine->dissent = arena_need(&arena, sizes.dissent);
     watch_init(&machine->watch, &arena, machine->standing, genesis->members);
     lane_history_init(&machine->history, &arena, genesis->members);
     merkle_tree_init(&machine->members, arena_need(&arena, sizes.members), genesis->members);

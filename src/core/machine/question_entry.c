@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "belief/reach.h"
+#include "belief/trimmed.h"
 #include "codec/cbor.h"
 #include "machine/entry_room.h"
 #include "machine/opinions.h"
@@ -70,6 +71,7 @@ static struct question_parameters parameters_of(const struct setting *setting, c
     };
     memcpy(parameters.prior, ask->prior, ask->hypotheses_count * sizeof ask->prior[0]);
     if (!mode_is_trimmed(ask->mode)) return parameters;
+    parameters.has_own_weights = setting->rules >= RULES_DISSENT;
     parameters.heads = setting->context.heads;
     parameters.asked = setting->present;
     return parameters;
@@ -498,12 +500,27 @@ static void entry_put_capped(uint32_t members, uint8_t room[ENTRY_LATER_BYTES], 
     belief->later = (struct later_fields){members > 0, writer_slice(&writer)};
 }
 
+/* Others rely on a question about a subject, so its first asker's count has no say there. */
+static void entry_weigh(const struct setting *setting, const struct question_entry *entry,
+                        const struct record_belief *belief, uint32_t *ret_weights) {
+    const struct question_parameters *parameters = question_parameters(entry->question);
+    const bool is_private = entry_has_owner(entry) && belief->about.subject.bytes == 0;
+    const struct dissent_question question = {is_private ? entry->asker : DISSENT_NO_OWNER, parameters->heads,
+                                              &parameters->asked};
+    dissent_weigh(setting->dissent, question, setting->base_weights, setting->context.members, ret_weights);
+}
+
 /* Everything but the height. The belief may then borrow from `room`. */
 static void entry_evaluate(const struct setting *setting, const struct question_entry *entry,
                            uint8_t room[ENTRY_LATER_BYTES], struct record_belief *belief) {
     struct question_context context = entry_judging_context(setting);
     struct question_result result;
     struct promise promise;
+    uint32_t own_weights[MEMBERS_MAX];
+    if (question_parameters(entry->question)->has_own_weights) {
+        entry_weigh(setting, entry, belief, own_weights);
+        context.own_weights = own_weights;
+    }
     question_evaluate(entry->question, &context, &result);
     entry_fill_numbers(setting, entry->question, &result, belief);
     fill_verdict(setting, entry, &result, belief);
@@ -528,7 +545,13 @@ bool entry_is_outdated(const struct setting *setting, const struct question_entr
     return !slice_equal(writer_slice(&writer), slice_of(entry->record, entry->record_bytes));
 }
 
-void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
+int64_t entry_opposing_total(uint32_t hypotheses) {
+    return QUESTION_DECIDE_AT_DEFAULT + trimmed_price_of_rivals(hypotheses);
+}
+
+struct member_set entry_settle(struct setting *setting, struct question_entry *entry,
+                               struct record_belief *ret_belief) {
+    struct member_set opposers = {{0}};
     uint8_t room[ENTRY_LATER_BYTES];
     size_t before = question_charge(entry->question);
     (void)question_advance(entry->question, setting->pool, &setting->context, setting->now_us);
@@ -542,9 +565,13 @@ void entry_settle(struct setting *setting, struct question_entry *entry, struct 
     write_record(entry, ret_belief);
     /* Rewriting the record may have moved its texts, so decode it again. */
     entry_belief(entry, ret_belief);
-    if (record_belief_is_open(ret_belief)) return;
+    if (record_belief_is_open(ret_belief)) return opposers;
+    if (ret_belief->status == QUESTION_DECIDED && entry_counts_dissent(question_parameters(entry->question)))
+        opposers =
+            question_opposers(entry->question, ret_belief->top, entry_opposing_total(ret_belief->hypotheses_count));
     keep_opinions(setting, entry);
     give_back_evidence(setting, entry);
+    return opposers;
 }
 
 void entry_rest(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {

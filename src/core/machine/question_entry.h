@@ -13,6 +13,7 @@
 #include "calibration/fixed.h"
 #include "machine/accounts.h"
 #include "machine/machine.h"
+#include "standing/dissent.h"
 #include "wire/item.h"
 #include "wire/record.h"
 
@@ -64,6 +65,13 @@ static inline bool entry_has_owner(const struct question_entry *entry) {
     return !entry->is_orphan && !entry->is_ownerless;
 }
 
+/* Whether dissent is counted on such a question. With a lower decide-at, honest members would oppose wrong verdicts too often. */
+static inline bool entry_counts_dissent(const struct question_parameters *parameters) {
+    return parameters->has_own_weights && parameters->decide_at >= QUESTION_DECIDE_AT_DEFAULT;
+}
+/* The total against a verdict that opposes it, ln(99 (k - 1)), in quanta. */
+int64_t entry_opposing_total(uint32_t hypotheses);
+
 #define ENTRY_NO_FAMILY UINT32_MAX
 /* The time allowed for a reveal after the verdict: a week of block time. Every question's opinions are kept that
  * long, because any of them could be a canary. */
@@ -82,6 +90,8 @@ struct setting {
     uint64_t charged; /* total charge, in bytes */
     struct accounts *accounts;
     struct fixed_tables *tables; /* zeroed until first use */
+    const struct dissent *dissent;
+    const uint32_t *base_weights; /* standing_base_weights */
 };
 
 static inline bool entry_has_terms(const struct setting *setting) { return setting->rules >= RULES_TERMS; }
@@ -120,8 +130,10 @@ void entry_fill_numbers(const struct setting *setting, const struct question *qu
 void entry_fill_result(const struct setting *setting, const struct question_result *result,
                        struct record_belief *belief);
 /* Settles a touched question at the end of a block: seals what is due, evaluates it, sets any verdict and writes the
- * record. Frees the evidence if the question ends. `ret_belief` borrows its texts from the entry. */
-void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief);
+ * record. Frees the evidence if the question ends. `ret_belief` borrows its texts from the entry. Returns who
+ * opposes its verdict, which is nobody unless it is decided and its dissent is counted. */
+struct member_set entry_settle(struct setting *setting, struct question_entry *entry,
+                               struct record_belief *ret_belief);
 /* Whether settling an open question would change more of its record than the height. */
 bool entry_is_outdated(const struct setting *setting, const struct question_entry *entry);
 /* Settles a question that has ended: frees its opinions once they are no longer needed. */

@@ -144,7 +144,8 @@ enum status machine_state_record(const struct machine *machine, struct slice *re
 }
 
 uint64_t machine_next_due_us(const struct machine *machine) {
-    const uint64_t due_us = num_min_u64(due_next_us(&machine->registry.due), checks_next_due_us(machine));
+    uint64_t due_us = num_min_u64(due_next_us(&machine->registry.due), checks_next_due_us(machine));
+    due_us = num_min_u64(due_us, dissent_next_due_us(machine->dissent));
     return num_min_u64(num_max_u64(due_us, machine->setting.now_us + 1), subjects_next_due_us(machine));
 }
 

@@ -13,7 +13,7 @@
 #include "base/num.h"
 #include "machine/state.h"
 
-OUTLET_COVERS(struct setting, sizeof(struct question_context) + sizeof(struct member_set) + 72);
+OUTLET_COVERS(struct setting, sizeof(struct question_context) + sizeof(struct member_set) + 88);
 OUTLET_COVERS(struct registry, 120 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
 OUTLET_COVERS(struct machine_asked, 16);
 OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership) + sizeof(struct pool) +
@@ -26,7 +26,7 @@ OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership)
                                   3 * sizeof(struct merkle_frontier) + sizeof(struct checkpoint) +
                                   RECORD_STATE_BYTES_MAX + sizeof(struct preview) + sizeof(struct accounts) +
                                   sizeof(struct state_sweep) + sizeof(struct trie) + sizeof(struct extents) +
-                                  sizeof(struct roll_seal) + 288);
+                                  sizeof(struct roll_seal) + 296);
 
 /* Saving. */
 
@@ -116,6 +116,7 @@ static void save_rest(const struct machine *machine, bool is_finished, struct ou
     save_levels(machine, outlet);
     lane_history_save(&machine->history, &machine->membership.roster, outlet);
     standing_save(machine->standing, outlet);
+    if (machine->setting.rules >= RULES_DISSENT) dissent_save(machine->dissent, outlet);
     watch_save(&machine->watch, outlet);
     challenge_round_save(&machine->challenge, machine_places(machine), machine->setting.rules, outlet);
     save_registry(machine, outlet);
@@ -317,6 +318,7 @@ static enum status load_parts(struct machine *machine, const struct hash *chain,
     TRY(lane_history_load(&machine->history, reader, &machine->membership.roster));
     TRY(standing_load(machine->standing, reader, machine->setting.height, levels_are_enhanced(machine),
                       &machine->membership.roster.absent));
+    if (machine->setting.rules >= RULES_DISSENT) TRY(dissent_load(machine->dissent, machine->setting.now_us, reader));
     TRY(watch_load(&machine->watch, machine->setting.now_us, reader));
     const struct challenge_block now = {
         .height = machine->setting.height, .now_us = machine->setting.now_us, .rules = machine->setting.rules};

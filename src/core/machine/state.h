@@ -50,6 +50,7 @@ struct machine {
     struct tombstones *tombstones; /* of verdicts, and then of series, whose many rounds must not push those out */
     struct families families;
     struct standing *standing;
+    struct dissent *dissent;
     struct watch watch;
     struct challenge_round challenge;
     enum level levels[MEMBERS_MAX]; /* each member's last committed level */
@@ -159,6 +160,8 @@ uint64_t machine_append_leaf(struct machine *machine, const struct machine_ports
                              struct hash *ret_hash);
 uint64_t machine_append_verdict(struct machine *machine, const struct record_belief *belief,
                                 const struct machine_ports *ports);
+void machine_append_alarm(struct machine *machine, const struct record_suspicion *suspicion,
+                          const struct machine_ports *ports);
 /* Calls the port `changed` for an asked question. */
 void machine_tell_change(struct machine *machine, uint32_t index, const struct record_belief *belief,
                          const struct machine_ports *ports);

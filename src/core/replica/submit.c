@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/sha256.h"
+#include "machine/opposition.h"
 #include "machine/topic_reads.h"
 #include "replica/pause.h"
 #include "replica/state.h"
@@ -60,10 +61,17 @@ static enum status submit_check_content(const struct item *item, struct slice co
     return named ? STATUS_OK : STATUS_BAD_HASH;
 }
 
-/* Predicts the execution status. A retract may follow a tell that is still in flight. */
+static bool submit_joins_question(const struct replica *r, const struct hashed_item *ask) {
+    struct question_id id;
+    item_question_id(r->self, ask->bytes, &id);
+    return ask->item->ask.about.subject.bytes > 0 && machine_would_count_ask(r->machine, r->self, &id);
+}
+
+/* Predicts the execution status. A retract may follow a tell that is still in flight, and an ask may join a question (machine/opposition.h). */
 static enum status check_item(const struct replica *r, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     enum status status = machine_check_hashed(r->machine, r->self, hashed);
+    if (status == STATUS_QUESTION_EXISTS && submit_joins_question(r, hashed)) return STATUS_OK;
     if (status != STATUS_UNKNOWN_OBSERVATION || item->kind != ITEM_RETRACT) return status;
     return own_has_told(&r->own, &item->retract.question, item->retract.observation) ? STATUS_OK : status;
 }

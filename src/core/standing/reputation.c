@@ -26,6 +26,12 @@ void reputation_add_canary(struct reputation *reputation, int32_t gain) {
     reputation_add(reputation, (uint64_t)STANDING_ONE - bad, bad);
 }
 
+void reputation_forgive(struct reputation *reputation) {
+    const uint64_t fresh = num_min_u64(reputation->bad, STANDING_ONE);
+    reputation->bad -= fresh;
+    reputation->b -= num_min_u64(reputation->b, STANDING_ONE - fresh);
+}
+
 static uint64_t reputation_decay(uint64_t count) { return count * (FORGETTING - 1) / FORGETTING; }
 
 void reputation_epoch(struct reputation *reputation) {

@@ -40,6 +40,8 @@ struct reputation {
 void reputation_add(struct reputation *reputation, uint64_t good, uint64_t bad);
 /* As reputation_add with the two halves of a score; gain in [-STANDING_ONE, STANDING_ONE] (checked). */
 void reputation_add_canary(struct reputation *reputation, int32_t gain);
+/* Takes one bad event back, as far as that much is left. */
+void reputation_forgive(struct reputation *reputation);
 /* Ends the round. */
 void reputation_epoch(struct reputation *reputation);
 /* r with 16 fractional bits, 1 .. STANDING_ONE; exactly STANDING_ONE while there is no bad count. */

@@ -37,6 +37,7 @@ struct family_detectors {
 
 struct member {
     struct reputation reputation;
+    struct reputation challenged; /* by challenges alone, from RULES_DISSENT on */
     struct standing_answers answers;
     bool is_absent;         /* nobody is at this place */
     uint64_t probation_end; /* height of the first block of full weight */
@@ -58,8 +59,10 @@ struct standing {
     bool has_straying;      /* RULES_STRAYING */
     bool has_uploads;       /* RULES_BATCH_TIMING */
     bool has_answers;       /* RULES_MEMBER_ANSWERS */
+    bool has_base_weights;  /* RULES_DISSENT */
     uint32_t alarms;        /* fresh bits */
     uint32_t weights[MEMBERS_MAX];
+    uint32_t base_weights[MEMBERS_MAX];
     struct member member[MEMBERS_MAX];
     uint8_t *memory[STANDING_FAMILIES_MAX];
     struct family_detectors family[STANDING_FAMILIES_MAX];
@@ -238,9 +241,15 @@ void standing_on_challenge(struct standing *standing, uint32_t member, enum chal
     } counts[] = {[CHALLENGE_RIGHT] = {1, 0}, [CHALLENGE_WRONG] = {0, 8}, [CHALLENGE_MISSING] = {0, 1}};
     CHECK((unsigned)outcome < sizeof counts / sizeof counts[0]);
     struct member *its = member_at(standing, member);
-    reputation_add(&its->reputation, (uint64_t)counts[outcome].good << 16, (uint64_t)counts[outcome].bad << 16);
+    const uint64_t good = (uint64_t)counts[outcome].good << 16, bad = (uint64_t)counts[outcome].bad << 16;
+    reputation_add(&its->reputation, good, bad);
+    if (standing->has_base_weights) reputation_add(&its->challenged, good, bad);
     if (standing->has_answers) its->answers.challenges[outcome]++;
     if (outcome == CHALLENGE_WRONG) standing_on_proof(standing, member, STANDING_PROOF_ANSWER);
+}
+
+void standing_on_late_answer(struct standing *standing, uint32_t member) {
+    reputation_forgive(&member_at(standing, member)->challenged);
 }
 
 void standing_on_canary(struct standing *standing, uint32_t member, int32_t gain) {
@@ -417,8 +426,9 @@ static void standing_weigh(struct standing *standing) {
     }
     for (uint32_t i = 0; i < standing->members; i++) {
         struct member *its = &standing->member[i];
-        standing->weights[i] = its->suspicion = 0;
+        standing->weights[i] = standing->base_weights[i] = its->suspicion = 0;
         if (its->is_absent || its->proof != STANDING_PROOF_NONE) continue;
+        standing->base_weights[i] = standing_earned(its, reputation_value(&its->challenged));
         cases[count++] =
             (struct penalty_case){i, standing_earned(its, STANDING_ONE), reputation_value(&its->reputation),
                                   standing_suspicion_of(its->ratio), its->ratio};
@@ -451,6 +461,7 @@ void standing_begin_epoch(struct standing *standing, uint32_t rules) {
     if (!standing->has_uploads && rules >= RULES_BATCH_TIMING) standing_forget_uploads(standing);
     standing->has_uploads = rules >= RULES_BATCH_TIMING;
     standing->has_answers = rules >= RULES_MEMBER_ANSWERS;
+    standing->has_base_weights = rules >= RULES_DISSENT;
     standing->has_few_penalties = rules >= RULES_FEW_PENALTIES;
     standing->has_straying = rules >= RULES_STRAYING;
     /* A small group chose its newcomers unanimously, and its lists need their whole weight. */
@@ -496,7 +507,10 @@ void standing_end_block(struct standing *standing, uint64_t height, bool enhance
     for (uint32_t i = 0; i < standing->members; i++) {
         struct member *its = &standing->member[i];
         if (its->is_absent) continue;
-        if (height % STANDING_REPUTATION_INTERVAL == 0) reputation_epoch(&its->reputation);
+        if (height % STANDING_REPUTATION_INTERVAL == 0) {
+            reputation_epoch(&its->reputation);
+            reputation_epoch(&its->challenged);
+        }
         its->probation_left = probation_left(its, height);
         if (standing_refresh_straying(standing, i) || renewed) renew_ratio(standing, i);
     }
@@ -509,6 +523,8 @@ uint32_t standing_weight(const struct standing *standing, uint32_t member) {
 }
 
 const uint32_t *standing_weights(const struct standing *standing) { return standing->weights; }
+
+const uint32_t *standing_base_weights(const struct standing *standing) { return standing->base_weights; }
 
 void standing_member(const struct standing *standing, uint32_t member, struct standing_member *ret_member) {
     CHECK(member < standing->members);
@@ -572,10 +588,10 @@ bool standing_take_alarm(struct standing *standing, struct standing_alarm *ret_a
 OUTLET_COVERS(struct family_detectors, 16 + sizeof(struct drift) + sizeof(struct sign) + sizeof(struct collusion) +
                                            sizeof(struct timing) + sizeof(struct copying_detector) +
                                            sizeof(struct omission) + DETECTORS * MEMBERS_MAX * sizeof(uint32_t));
-OUTLET_COVERS(struct member,
-              sizeof(struct reputation) + sizeof(struct standing_answers) + 40 + 2 * DETECTORS * sizeof(uint32_t));
+OUTLET_COVERS(struct member, 2 * sizeof(struct reputation) + sizeof(struct standing_answers) + 40 +
+                                 2 * DETECTORS * sizeof(uint32_t));
 OUTLET_COVERS(struct standing,
-              24 + MEMBERS_MAX * (sizeof(uint32_t) + sizeof(struct member) + sizeof(struct straying)) +
+              24 + MEMBERS_MAX * (2 * sizeof(uint32_t) + sizeof(struct member) + sizeof(struct straying)) +
                   STANDING_FAMILIES_MAX * (sizeof(uint8_t *) + sizeof(struct family_detectors)));
 
 static uint16_t open_families(const struct standing *standing) {
@@ -611,6 +627,8 @@ void standing_save(const struct standing *standing, struct outlet *outlet) {
         outlet_put_u64(outlet, answers->canaries);
         outlet_put_u64(outlet, answers->canary_loss);
     }
+    for (uint32_t i = 0; i < standing->members && standing->has_base_weights; i++)
+        reputation_save(&standing->member[i].challenged, outlet);
 }
 
 static enum status standing_load_answers(struct standing_answers *answers, struct reader *reader) {
@@ -698,6 +716,8 @@ enum status standing_load(struct standing *standing, struct reader *reader, uint
     }
     for (uint32_t i = 0; i < standing->members && standing->has_answers; i++)
         TRY(standing_load_answers(&standing->member[i].answers, reader));
+    for (uint32_t i = 0; i < standing->members && standing->has_base_weights; i++)
+        TRY(reputation_load(&standing->member[i].challenged, reader));
     standing_weigh(standing);
     return STATUS_OK;
 }

@@ -90,6 +90,8 @@ uint32_t standing_members(const struct standing *standing);
  * O(reports) for the pair detectors; nothing grows with history. */
 void standing_on_panel(struct standing *standing, const struct sealed_panel *sealed);
 void standing_on_challenge(struct standing *standing, uint32_t member, enum challenge_outcome outcome);
+/* An answer has come after its challenge ended. Leaders who lie can hold an honest one back, so it makes up for a miss in the base weight. */
+void standing_on_late_answer(struct standing *standing, uint32_t member);
 /* Scores a revealed canary. `gain`, in [-STANDING_ONE, STANDING_ONE], comes from canary_gain
  * (standing/reputation.h). */
 void standing_on_canary(struct standing *standing, uint32_t member, int32_t gain);
@@ -117,6 +119,10 @@ void standing_end_block(struct standing *standing, uint64_t height, bool enhance
 uint32_t standing_weight(const struct standing *standing, uint32_t member);
 /* All weights, by member. The array lives as long as `standing`; standing_end_block updates it. */
 const uint32_t *standing_weights(const struct standing *standing);
+
+/* By member, what its weight on a trimmed question starts from under RULES_DISSENT (standing/dissent.h): probation times the reputation
+ * from challenges alone, since liars can forge canaries and shadow a member. It is 0 exactly where the weight above is, and changes with it. */
+const uint32_t *standing_base_weights(const struct standing *standing);
 
 /* What a member's reputation comes from, since it has joined. It is counted from rules 8 on, and only shown. */
 struct standing_answers {

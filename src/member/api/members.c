@@ -1,6 +1,7 @@
 /* Renders each member's weight and the reasons for it (docs/trust/belief.md, "Weight"). */
 #include <inttypes.h>
 
+#include "api/dissent_render.h"
 #include "api/influence.h"
 #include "api/render.h"
 #include "api/round.h"
@@ -85,7 +86,7 @@ static void put_reach(struct text *text, struct replica *replica, const struct m
 }
 
 static void members_put_member(struct text *text, struct replica *replica, const struct member_set *unreachable,
-                               uint32_t member) {
+                               const struct dissent_view *dissent, uint32_t member) {
     const struct machine *machine = replica_machine(replica);
     struct standing_member standing;
     struct machine_asked asked;
@@ -101,6 +102,7 @@ static void members_put_member(struct text *text, struct replica *replica, const
     render_word(text, "reason", standing.reason < DETECTORS ? detector_name(standing.reason) : NULL);
     text_format(text, ", \"alarmed\": %s", standing.alarmed ? "true" : "false");
     put_detectors(text, &standing);
+    dissent_view_put(text, dissent, member);
     round_put_straying(text, machine, member, (struct item_subject){{0}, {0}});
     render_word(text, "proof", standing.proven ? standing_proof_name(standing.proof) : NULL);
     text_format(text, ", \"probation_blocks\": %" PRIu32 ", \"level\": \"%s\"", standing.probation_left,
@@ -127,10 +129,14 @@ static void put_roster(struct text *text, const struct roster *roster) {
 void render_members(struct text *text, struct replica *replica, uint64_t from, uint64_t limit) {
     const struct roster *roster = replica_roster(replica);
     struct replica_reach reach;
+    struct replica_status status;
+    struct dissent_view dissent;
     struct machine_counts counts;
     uint64_t m = from;
     uint64_t put = 0;
     replica_reach(replica, &reach);
+    replica_status(replica, &status);
+    dissent_view_of(replica_machine(replica), status.self, &dissent);
     text_format(text, "{\"height\": %" PRIu64, machine_height(replica_machine(replica)));
     put_roster(text, roster);
     machine_counts(replica_machine(replica), &counts);
@@ -140,7 +146,7 @@ void render_members(struct text *text, struct replica *replica, uint64_t from, u
         if (!roster_has(roster, (uint32_t)m)) continue;
         if (put == limit) break;
         if (put++ > 0) text_put_text(text, ", ");
-        members_put_member(text, replica, &reach.unreachable, (uint32_t)m);
+        members_put_member(text, replica, &reach.unreachable, &dissent, (uint32_t)m);
     }
     text_put_text(text, "], \"next\": ");
     render_next(text, &(struct cursor){.major = m}, m < roster->members);

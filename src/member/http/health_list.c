@@ -7,6 +7,7 @@
 #include "health/member_health.h"
 #include "health/remedies.h"
 #include "http/health_checks.h"
+#include "http/health_dissent.h"
 #include "http/resource.h"
 #include "http/state.h"
 
@@ -149,6 +150,7 @@ static json_t *health_list_make(struct http *http, const struct situation *situa
     health_list_add_partners(status, troubles);
     for (size_t i = 0; i < json_array_size(juries); i++)
         health_list_add_jury(json_array_get(juries, i), http->self, troubles);
+    health_dissent_add(http_machine(http), http->self, troubles);
     health_checks_add(http_machine(http), http_now(http).wall_us, troubles);
     MUST(json_array_extend(troubles, of_hosts));
     if (has_record) sources_judge(http, troubles);
@@ -206,6 +208,7 @@ void health_list_put_metrics(struct text *text, struct http *http, const struct 
         "A jury's cases. The sealed include the decided, and the pending the stalled. The inquorate were sealed or lapsed without a quorum.");
     for (size_t i = 0; i < json_array_size(juries); i++) health_list_put_cases(text, json_array_get(juries, i));
     health_checks_put_metrics(text, http_machine(http));
+    health_dissent_put_metrics(text, http_machine(http), http->self);
     json_decref(seen);
     json_decref(status);
 }

@@ -235,7 +235,8 @@ static const struct {
     {"lane_forked", "1 when the member's lane has forked.", forked_of, true, 1},
     {"misbehaviour_proofs", "Proofs of misbehaviour against the member, including those in the log.", proofs_of, true,
      1},
-    {"member_weight", "The member's weight, from 0 to 1.", metrics_weight_of, true, STANDING_ONE},
+    {"member_weight", "The member's weight in panels, pools, plain juries and series, from 0 to 1.",
+     metrics_weight_of, true, STANDING_ONE},
     {"member_reputation", "Reputation from challenges and canaries, from 0 to 1.", reputation_of, true, STANDING_ONE},
     {"member_suspicion", "Suspicion in force, from 0 to 0.8.", metrics_suspicion_of, true, STANDING_ONE},
     {"member_alarmed", "1 while a detector's alarm on the member is active.", alarmed_of, true, 1},
@@ -260,6 +261,15 @@ static void metrics_put_value(struct text *text, uint64_t value, double unit) {
     text_put_text(text, "\n");
 }
 
+void metrics_put_of_member(struct text *text, const char *name, const struct roster *roster, uint32_t member,
+                           double value) {
+    text_format(text, "credimus_%s{member=\"%" PRIu32 "\",name=\"", name, member);
+    metrics_put_label(text, roster->names[member]);
+    text_put_text(text, "\"} ");
+    text_put_double(text, value);
+    text_put_text(text, "\n");
+}
+
 static void metrics_put_members(struct text *text, struct replica *replica, struct replica_time now,
                                 uint64_t started_us) {
     const struct machine *machine = replica_machine(replica);
@@ -277,9 +287,8 @@ static void metrics_put_members(struct text *text, struct replica *replica, stru
             machine_asked(machine, member, &known.asked);
             known.held_bytes = machine_room(machine, member).held;
             known.level = machine_member(machine, member).level;
-            text_format(text, "credimus_%s{member=\"%" PRIu32 "\",name=\"", by_member[i].name, member);
-            metrics_put_label(text, roster->names[member]);
-            metrics_put_value(text, by_member[i].value(&known), by_member[i].unit);
+            metrics_put_of_member(text, by_member[i].name, roster, member,
+                                  (double)by_member[i].value(&known) / by_member[i].unit);
         }
     }
 }

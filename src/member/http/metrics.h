@@ -43,5 +43,8 @@ void metrics_put_topics(struct text *text, struct replica *replica, const struct
 /* For metrics that other files write: the lines before a family, and the escaped value of a label. */
 void metrics_put_head(struct text *text, const char *name, const char *type, const char *help);
 void metrics_put_label(struct text *text, const char *name);
+/* One line of a metric that is labelled by member. */
+void metrics_put_of_member(struct text *text, const char *name, const struct roster *roster, uint32_t member,
+                           double value);
 
 #endif

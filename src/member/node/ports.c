@@ -111,8 +111,8 @@ static void on_event(void *context, const struct replica_event *event) {
                  event->height);
         break;
     case EVENT_REFUSED:
-        /* A spot check goes on without its slowest members, as a matter of course. */
-        node_log(event->status == STATUS_STALE ? LOG_DEBUG : LOG_WARNING,
+        /* A spot check goes on without its slowest members, and several members ask one question, as a matter of course. */
+        node_log(event->status == STATUS_STALE || event->status == STATUS_QUESTION_EXISTS ? LOG_DEBUG : LOG_WARNING,
                  "item %" PRIu32 " of own batch %" PRIu64 " changed nothing: %s", event->item, event->seq,
                  status_text(event->status));
         break;

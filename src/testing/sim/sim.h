@@ -127,7 +127,8 @@ struct sim_report {
     uint64_t held;                  /* likewise, entries that a liar held back */
     uint64_t rounds;                /* likewise, decided rounds of juries and series */
     uint64_t verdicts;              /* of trimmed questions, which the model confirmed */
-    uint64_t cases;                 /* likewise, sealed by a calibrated jury */
+    uint64_t suspected;             /* members whose dissent cost weight, as the model confirmed, over all heights */
+    uint64_t cases;                 /* sealed by a calibrated jury, which the model confirmed */
     uint64_t checks, lapsed_checks; /* likewise, its spot checks that became final, and those that lapsed */
     uint64_t bans;                  /* lines that hosts sent, and had answered */
     uint64_t deltas;                /* that brought a host's copy further */

@@ -2,7 +2,7 @@
  * from the executed items alone, in floating point, and each record must say what the model says.
  *
  * It listens to the first honest member that executes a height. It never restarts and takes no snapshot, so whatever those
- * lose shows. From the machine it takes only the roster, the weights, the time, and whether an ask was accepted. */
+ * lose shows. From the machine it takes only the roster, the weights before dissent, the time, and whether an ask was accepted. */
 #include "sim/world.h"
 
 #include <math.h>
@@ -10,7 +10,9 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "crypto/sha256.h"
+#include "sim/dissent_model.h"
 
 /* In quanta: each weight and each price is rounded by less than one. */
 #define MODEL_ROUNDING (MEMBERS_MAX + 4.0)
@@ -33,6 +35,7 @@ struct modelled_question {
     uint32_t asker;
     uint32_t heads;
     bool is_asked[MEMBERS_MAX];
+    bool has_own_weights; /* it was asked under the rules that count dissent */
     bool is_closed;
     bool is_owed; /* it has changed, and no record has said so yet */
     struct modelled_report *reports;
@@ -48,8 +51,20 @@ struct modelled_totals {
     uint64_t items;
 };
 
-static void modelled_add_up(const struct modelled_question *question, const struct machine *machine,
+static void modelled_weigh(struct sim *sim, const struct modelled_question *question, const struct machine *machine,
+                           uint32_t ret_weights[MEMBERS_MAX]) {
+    const bool is_private =
+        !question->ask.is_ownerless && question->ask.about.subject.bytes == 0 && question->is_asked[question->asker];
+    for (uint32_t m = 0; m < machine_members(machine); m++) ret_weights[m] = machine_weight(machine, m);
+    if (question->has_own_weights)
+        dissent_model_weigh(sim, machine, is_private ? question->asker : MEMBERS_MAX, question->heads,
+                            question->is_asked, ret_weights);
+}
+
+static void modelled_add_up(struct sim *sim, const struct modelled_question *question, const struct machine *machine,
                             struct modelled_totals *ret_totals) {
+    uint32_t weights[MEMBERS_MAX];
+    modelled_weigh(sim, question, machine, weights);
     ret_totals->contributors = 0;
     ret_totals->items = 0;
     for (uint32_t m = 0; m < machine_members(machine); m++) {
@@ -63,7 +78,7 @@ static void modelled_add_up(const struct modelled_question *question, const stru
         }
         ret_totals->items += items;
         if (items > 0 && machine_weight(machine, m) > 0)
-            ret_totals->weights[ret_totals->contributors++] = machine_weight(machine, m) / 65536.0;
+            ret_totals->weights[ret_totals->contributors++] = weights[m] / 65536.0;
     }
 }
 
@@ -113,13 +128,13 @@ static bool modelled_has_quorum(const struct modelled_question *question, const 
 }
 
 /* NULL if the record agrees with the model. */
-static const char *modelled_difference(const struct modelled_question *question, const struct machine *machine,
-                                       const struct record_belief *belief) {
+static const char *modelled_difference(struct sim *sim, const struct modelled_question *question,
+                                       const struct machine *machine, const struct record_belief *belief) {
     struct modelled_totals totals;
     struct promise promise;
     if (!record_promise(belief, &promise) || promise.members != question->heads) return "the members of its promise";
     if (record_is_ownerless(belief) != question->ask.is_ownerless) return "its owner";
-    modelled_add_up(question, machine, &totals);
+    modelled_add_up(sim, question, machine, &totals);
     if (belief->items != totals.items || belief->contributors != totals.contributors) return "its reports";
     for (uint32_t j = 0; j < belief->hypotheses_count; j++)
         if (j != belief->top && modelled_lead(question, &totals, j) > MODEL_ROUNDING) return "its leader";
@@ -130,6 +145,28 @@ static const char *modelled_difference(const struct modelled_question *question,
     if (promise.lead >= question->ask.decide_at && modelled_has_quorum(question, machine, totals.contributors))
         status = QUESTION_DECIDED;
     return belief->status == status ? NULL : "its status";
+}
+
+static bool modelled_counts_dissent(const struct modelled_question *question) {
+    return question->has_own_weights && (double)question->ask.decide_at >= floor(QUANTA_PER_NAT * log(99));
+}
+
+static struct member_set modelled_opposers(const struct modelled_question *question, uint32_t verdict) {
+    const uint32_t k = question->ask.hypotheses_count;
+    struct member_set opposers = {{0}};
+    for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
+        for (uint32_t rival = 0; rival < k && question->is_asked[m]; rival++) {
+            double against = 0;
+            for (size_t i = 0; i < question->count; i++) {
+                const struct modelled_report *report = &question->reports[i];
+                if (report->member == m && !report->is_retracted)
+                    against += (double)(report->loglik[rival] - report->loglik[verdict]);
+            }
+            if (against >= floor(QUANTA_PER_NAT * log(99)) + ceil(QUANTA_PER_NAT * log(k - 1)))
+                member_set_add(&opposers, m);
+        }
+    }
+    return opposers;
 }
 
 /* The open questions. */
@@ -151,6 +188,10 @@ static void modelled_drop(struct modelled_question **at) {
 void sim_trimmed_forget(struct sim *sim, uint64_t height) {
     while (sim->modelled != NULL) modelled_drop(&sim->modelled);
     sim->modelled_height = height;
+    if (height > 0)
+        dissent_model_blind(sim);
+    else
+        dissent_model_free(sim);
 }
 
 /* Whether the member is executing the model's next height. If so, the model follows its roster. */
@@ -163,6 +204,7 @@ static bool modelled_listens_to(struct sim_member *body) {
     for (struct modelled_question *question = sim->modelled; question != NULL; question = question->next)
         for (uint32_t m = 0; m < machine_members(body->machine); m++)
             question->is_asked[m] = question->is_asked[m] && roster_has(machine_roster(body->machine), m);
+    dissent_model_follow(sim, body->machine);
     return true;
 }
 
@@ -178,6 +220,8 @@ static void modelled_ask(struct sim_member *body, uint32_t member, const struct 
     item_put(&writer, item);
     item_question_id(member, writer_slice(&writer), &id);
     struct modelled_question **at = modelled_find(body->sim, &id);
+    if (*at != NULL && modelled_counts_dissent(*at) && roster_has(machine_roster(machine), member))
+        dissent_model_ask(body->sim, member, &id, machine_time_us(machine));
     if (*at != NULL || machine_find_question(machine, &id, &index) != STATUS_OK) return;
     MUST(machine_belief_at(machine, index, &belief));
     if (belief.status != QUESTION_OPEN || belief.height != machine_height(machine)) return;
@@ -185,6 +229,8 @@ static void modelled_ask(struct sim_member *body, uint32_t member, const struct 
     CHECK(question != NULL);
     *question = (struct modelled_question){
         .id = id, .ask = item->ask, .asker = member, .heads = machine_heads(machine), .is_owed = true};
+    question->has_own_weights = machine_roster(machine)->rules >= RULES_DISSENT;
+    if (modelled_counts_dissent(question)) dissent_model_ask(body->sim, member, &id, machine_time_us(machine));
     if (item->ask.deadline_us == 0 || item->ask.is_ownerless ||
         !num_add_u64(machine_time_us(machine), item->ask.deadline_us, &question->deadline_us))
         question->deadline_us = UINT64_MAX;
@@ -241,6 +287,12 @@ static bool modelled_retract(struct modelled_question *question, uint32_t member
     return true;
 }
 
+/* The model can't tell what finds no room. */
+static void modelled_lose(struct sim *sim, struct modelled_question **at) {
+    if (modelled_counts_dissent(*at)) dissent_model_blind(sim);
+    modelled_drop(at);
+}
+
 static void modelled_execute(struct sim_member *body, uint32_t member, const struct item *item) {
     const struct question_id *id = NULL;
     if (item->kind == ITEM_ASK && mode_is_trimmed(item->ask.mode)) modelled_ask(body, member, item);
@@ -258,7 +310,7 @@ static void modelled_execute(struct sim_member *body, uint32_t member, const str
     else if (!machine_room(body->machine, member).is_tight)
         question->is_owed |= modelled_tell(question, member, &item->tell, machine_time_us(body->machine));
     else
-        modelled_drop(at); /* the model can't tell what finds no room */
+        modelled_lose(body->sim, at);
 }
 
 /* Hooks for the ports. */
@@ -282,7 +334,8 @@ static void modelled_check(struct sim_member *body, const struct machine_change 
     const struct record_belief *belief = change->belief;
     struct modelled_question **at = modelled_find(sim, &belief->question);
     if (*at == NULL) return;
-    const char *difference = change->question.is_forgotten ? NULL : modelled_difference(*at, body->machine, belief);
+    const char *difference =
+        change->question.is_forgotten ? NULL : modelled_difference(sim, *at, body->machine, belief);
     bool is_abandoned = !(*at)->is_asked[(*at)->asker] && belief->contributors == 0;
     if (change->question.is_forgotten && (*at)->ask.is_ownerless && !is_abandoned &&
         !modelled_has_lapsed(*at, body->machine))
@@ -292,7 +345,11 @@ static void modelled_check(struct sim_member *body, const struct machine_change 
                       (int)belief->title.bytes, belief->title.data, (unsigned long long)belief->height);
     (*at)->is_owed = false;
     sim->report.verdicts += belief->status == QUESTION_DECIDED;
-    if (belief->status != QUESTION_OPEN || change->question.is_forgotten) modelled_drop(at);
+    if (belief->status == QUESTION_OPEN && !change->question.is_forgotten) return;
+    const struct member_set opposers =
+        belief->status == QUESTION_DECIDED ? modelled_opposers(*at, belief->top) : (struct member_set){{0}};
+    dissent_model_end(sim, &belief->question, &opposers);
+    modelled_drop(at);
 }
 
 void sim_trimmed_hear(struct sim_member *body, const struct replica_event *event) {
@@ -310,5 +367,6 @@ void sim_trimmed_hear(struct sim_member *body, const struct replica_event *event
                           question->is_owed ? "a report is ignored" : "it does not lapse",
                           (unsigned long long)event->height);
     }
+    dissent_model_check(sim, body->machine);
     sim->modelled_height = event->height;
 }

@@ -224,6 +224,54 @@ static bool workload_act_trimmed(struct sim *sim, uint32_t member, const char *t
     return true;
 }
 
+/* Dissent. Its questions are decided by one report from each member, so that a short run fills the windows. */
+
+enum { DISPUTES_ASKERS = 3, DISPUTES_AT_ONCE = 4, DISPUTES_LOOKED_AT = 32 };
+
+static const char workload_disputed[] = "disputed";
+
+/* Those with a subject are the same for all who ask at about that time. */
+static enum status workload_ask_disputed(struct sim *sim, uint32_t member, uint32_t number) {
+    const uint64_t moment = sim->now_us / SIM_SHARED_SIGHT_US;
+    char title[64];
+    struct item item = {.kind = ITEM_ASK,
+                        .ask = {.hypotheses_count = 2,
+                                .hypotheses = {slice_of_text(workload_disputed), slice_of_text("not")},
+                                .mode = moment % 2 == 0 ? MODE_MEDIAN : MODE_INDEPENDENT,
+                                .decide_at = QUESTION_DECIDE_AT_DEFAULT,
+                                .deadline_us = 3000000}};
+    (void)snprintf(title, sizeof title, "%llu.%u", (unsigned long long)(number == 0 ? moment : sim->now_us), number);
+    item.ask.title = slice_of_text(title);
+    if (number == 0) item.ask.about.subject = item.ask.title;
+    return sim_submit(sim, member, &item);
+}
+
+/* Takes one turn in four. One member opposes nearly always, and the others now and then. Older rules draw nothing. */
+static bool workload_dispute(struct sim *sim, uint32_t member) {
+    const struct sim_member *body = &sim->members[member];
+    const bool is_contrary = member == sim->config.seed % sim->config.members;
+    struct record_belief belief;
+    if (body->replica == NULL || replica_roster(body->replica)->rules < RULES_DISSENT ||
+        !prng_chance(&sim->workload, 1, 4))
+        return false;
+    for (uint64_t back = 1; back <= DISPUTES_LOOKED_AT && body->replica != NULL; back++) {
+        const uint64_t count = machine_questions_count(body->machine);
+        if (back > count || machine_belief_at(body->machine, count - back, &belief) != STATUS_OK) break;
+        if (belief.status != QUESTION_OPEN || !mode_is_trimmed(belief.mode) ||
+            !slice_equal(belief.hypotheses[0], slice_of_text(workload_disputed)))
+            continue;
+        struct item item = {
+            .kind = ITEM_TELL,
+            .tell = {.question = belief.question, .observation = slice_of_text("all"), .loglik_count = 1}};
+        item.tell.loglik[0] = prng_between(&sim->workload, 5 * QUANTA_PER_NAT, 30 * QUANTA_PER_NAT);
+        if (prng_chance(&sim->workload, is_contrary ? 15 : 1, 16)) item.tell.loglik[0] *= -1;
+        (void)!sim_submit(sim, member, &item);
+    }
+    if (member < DISPUTES_ASKERS && prng_chance(&sim->workload, 2, 3))
+        for (uint32_t i = 0; i < DISPUTES_AT_ONCE; i++) (void)!workload_ask_disputed(sim, member, i);
+    return true;
+}
+
 void sim_on_submit(struct sim *sim, uint32_t member) {
     if (sim->quiet) return;
     submit_later(sim, member);
@@ -237,7 +285,7 @@ void sim_on_submit(struct sim *sim, uint32_t member) {
     } else {
         snprintf(text, sizeof text, "m%u says %llu", member, (unsigned long long)++sim->members[member].observations);
     }
-    if (workload_act_trimmed(sim, member, text)) return;
+    if (workload_dispute(sim, member) || workload_act_trimmed(sim, member, text)) return;
     int64_t llr = prng_between(&sim->workload, -3 * QUANTA_PER_NAT, 3 * QUANTA_PER_NAT);
     bool ask = sim->questions_count == 0 || prng_chance(&sim->workload, 1, 50);
     enum status status = ask ? STATUS_QUESTION_CLOSED : sim_tell(sim, member, text, llr);

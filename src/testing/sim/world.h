@@ -282,7 +282,8 @@ struct sim {
     uint32_t crowd;                          /* subjects of it that were submitted */
     struct modelled_question *modelled;      /* trimmed_model.c: a list of the open ones */
     uint64_t modelled_height;                /* the newest that the model has seen */
-    struct jury_model *jury;                 /* allocated on first use */
+    struct dissent_model *dissent;           /* allocated on first use */
+    struct jury_model *jury;                 /* likewise */
     struct check_model *check_model;         /* likewise */
 
     struct sim_report report;

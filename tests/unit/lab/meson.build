@@ -9,3 +9,4 @@ endforeach
 lab_choosers = executable('test_lab_choosers', 'test_choosers.c', dependencies: [lab_dep, cmocka])
 test('choosers', lab_choosers, suite: ['lab', 'slow'])
 test('choosers at length', lab_choosers, args: '500', suite: ['lab', 'slow', 'release'])
+test('opponents', executable('test_lab_opponents', 'test_opponents.c', dependencies: [lab_dep, cmocka]), suite: ['lab', 'slow'])

@@ -1,4 +1,4 @@
-foreach name : ['challenge', 'collusion', 'copying', 'drift', 'omission', 'pairs', 'penalties', 'reputation', 'save', 'sign', 'standing', 'timing',
+foreach name : ['challenge', 'collusion', 'copying', 'dissent', 'drift', 'omission', 'pairs', 'penalties', 'reputation', 'save', 'sign', 'standing', 'timing',
   'uploads']
   if fs.exists('test_' + name + '.c')
     test('standing/' + name,
