@@ -51,6 +51,7 @@ foreach name, arguments : {
   'blocking': [],
   'bulk': [],
   'canary': [],
+  'dissent': [],
   'clone': [],
   'contents': [],
   'report_proofs': [],

@@ -5,14 +5,11 @@
 #include "base/rules.h"
 #include "belief/question.h"
 #include "machine/jury_reads.h"
-#include "machine/opposition.h"
 #include "machine/ownerless.h"
 #include "machine/topic_reads.h"
 
 /* Rounds that one step can skip. */
 enum { JOINING_STRIDE_MAX = 1024 };
-/* Forgotten rounds that are tried for the one that gives an id. */
-enum { JOINING_ROUNDS_MAX = 1024 };
 /* A twin is sought among so many questions on the subject, and for so many asks of a list. */
 enum { JOINING_TWINS_MAX = 32 };
 /* Former members are sought among so many, except far into a list. */
@@ -236,31 +233,6 @@ enum status joining_find(struct request *request, struct draft *draft) {
     request->http->backend.commit(request->http->backend.context, ask, draft->opening, &ask->commitment);
     request->submission.existed = joining_find_open(request, &draft->item) || joining_find_first_pool(request, draft);
     return STATUS_OK;
-}
-
-/* If earlier rounds are forgotten, joining_find has the id, but not the round that gives it. */
-static bool joining_find_round_of(const struct question_id *id, struct item_ask *ask) {
-    struct question_id tried;
-    for (uint32_t i = 0; i < JOINING_ROUNDS_MAX; i++, ask->round++) {
-        item_shared_id(ask, &tried);
-        if (question_id_equal(&tried, id)) return true;
-    }
-    return false;
-}
-
-void joining_take_slot(struct request *request, const struct item *ask) {
-    struct http *http = request->http;
-    struct submission *s = &request->submission;
-    uint8_t bytes[ITEM_BYTES_MAX];
-    struct writer writer = writer_of(bytes, sizeof bytes);
-    struct dedup_place place;
-    if (ask->ask.about.subject.bytes == 0 || !machine_would_count_ask(http_machine(http), http->self, &s->question))
-        return;
-    struct item item = *ask;
-    if (!joining_find_round_of(&s->question, &item.ask)) return;
-    item_put(&writer, &item);
-    const struct hashed_item hashed = hashed_item_of(&item, writer_slice(&writer));
-    s->has_joined |= submitting_add(http, http_now(http), &hashed, slice_of(NULL, 0), &place) == STATUS_OK;
 }
 
 /* Telling the client. */

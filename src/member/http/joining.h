@@ -13,9 +13,6 @@ enum status joining_find(struct request *request, struct draft *draft) MUST_USE;
 bool joining_is_executed(struct request *request);
 /* After joining_find: warns of another title, a new round, or an open twin with another order of hypotheses or other terms. */
 void joining_warn(struct request *request, const struct item_ask *ask);
-/* After joining_find has found a shared question: asks it all the same, if that gives it a slot in this member's window
- * (machine/opposition.h). The client neither hears of that nor waits for it. */
-void joining_take_slot(struct request *request, const struct item *ask);
 /* Adds "status" and "outcome" to an object if the submission's question has no owner, and has ended. */
 void joining_put_verdict(struct text *text, const struct request *request);
 

@@ -71,12 +71,11 @@ struct submission {
     } refused[REFUSALS_NAMED];
     struct question_id question; /* of an ask; of reports, the last that was found to be no reopened one */
     bool existed;                /* the question was there before */
-    bool has_joined;        /* an ask for such a question is in the lane, unknown to the client (joining_take_slot) */
-    struct text asked;      /* of a list of asks: the questions, as JSON */
-    struct text deferred;   /* the items of objections_defer */
-    bool is_cut_short;      /* an item was refused; those before it were kept */
-    struct refusal refusal; /* why, at `line` and `position` */
-    struct refusal ignored; /* why an accepted item does not count, or STATUS_OK */
+    struct text asked;           /* of a list of asks: the questions, as JSON */
+    struct text deferred;        /* the items of objections_defer */
+    bool is_cut_short;           /* an item was refused; those before it were kept */
+    struct refusal refusal;      /* why, at `line` and `position` */
+    struct refusal ignored;      /* why an accepted item does not count, or STATUS_OK */
     struct objections_sent objections;
     uint64_t line;
     uint64_t position;

@@ -220,6 +220,7 @@ static void server_on_pulse(uv_timer_t *timer) {
     bool is_more = index_step(http->index);
     is_more |= stances_step(http);
     is_more |= sources_step(http);
+    late_asks_step(http);
     check_desk_step(http);
     is_more |= check_desk_is_due(http);
     bool is_whole = follow_is_whole(http->index);
@@ -482,6 +483,7 @@ void http_close(struct http *http, void (*closed)(void *context), void *context)
     http->closed_context = context;
     waiting_end(http);
     check_desk_close(&http->desk);
+    text_free(&http->late_asks.items);
     stream_end_all(http);
     handshake_resume_all(http);
     for (int i = 0; i < PUMPS_AT_END; i++) (void)MHD_run(http->daemon);

@@ -6,6 +6,7 @@
 #include "http/audit.h"
 #include "http/check_desk.h"
 #include "http/guard.h"
+#include "http/late_asks.h"
 #include "http/metrics.h"
 #include "http/passes.h"
 #include "http/resource.h"
@@ -116,6 +117,7 @@ struct http {
     struct sources sources;
     struct check_desk desk;
     struct late_cases late;
+    struct late_asks late_asks;
     struct text uncounted;      /* the reports on subjects that wait for submitting_end, encoded */
     struct certified certified; /* those of this run, for lists */
     struct cached cache[CACHE_SLOTS];

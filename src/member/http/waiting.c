@@ -227,8 +227,6 @@ static void note_refused(struct http *http, const struct replica_event *event) {
         if (!s->is_placed || event->seq < s->first_seq || event->seq > s->seq) continue;
         if (event->seq == s->first_seq && event->item < s->first_index) continue;
         if (event->seq == s->seq && event->item > s->index) continue;
-        if (s->has_joined && event->status == STATUS_QUESTION_EXISTS)
-            continue; /* the client was told that it exists */
         waiting_note_refusal(s, event);
     }
 }

@@ -260,10 +260,8 @@ static enum status submit_ask(struct request *request, struct draft *draft) {
     if (s->ignored.status == STATUS_OK)
         (void)terms_warning_of_ask(ask, draft->rules, machine_heads(http_machine(request->http)), &s->ignored);
     if (s->ignored.status == STATUS_OK) joining_warn(request, ask);
-    if (s->existed) {
-        joining_take_slot(request, &draft->item);
-        return STATUS_OK;
-    }
+    if (s->existed && !request->is_dry) late_asks_add(request->http, &s->question, &draft->item);
+    if (s->existed) return STATUS_OK;
     enum status status = submit_item(request, http_now(request->http), draft);
     s->existed = status == STATUS_QUESTION_EXISTS; /* on its way already */
     return s->existed ? STATUS_OK : status;
@@ -474,7 +472,7 @@ static enum status submit_all(struct request *request, struct form_list *list, s
 static void told_backend(struct request *request) {
     struct http *http = request->http;
     http->metrics.items_repeated += request->submission.duplicates;
-    if (request->submission.accepted == 0 && !request->submission.has_joined) return;
+    if (request->submission.accepted == 0) return;
     request->submission.may_lack_room = !replica_is_sure_of_room(http_replica(http));
     submitting_end(http, request->submission.accepted);
 }
@@ -501,6 +499,7 @@ static struct form_list writes_evidence_list(const struct request *request, form
 
 static void submit_list(struct request *request, struct form_list list) {
     struct submission *s = &request->submission;
+    if (!s->is_ask) late_asks_submit(request->http);
     struct replica_mark mark = replica_mark(http_replica(request->http));
     submitting_begin(request->http);
     enum status ended = submit_all(request, &list, &s->refusal);
@@ -521,7 +520,7 @@ static void submit_list(struct request *request, struct form_list list) {
         s->line = 1;
         s->position = 0;
     }
-    if (!is_kept && (s->accepted > 0 || s->has_joined)) {
+    if (!is_kept && s->accepted > 0) {
         submitting_rewind(request->http, mark);
         if (s->is_cut_short) s->accepted = 0;
     }
@@ -530,7 +529,6 @@ static void submit_list(struct request *request, struct form_list list) {
         return;
     }
     if (s->is_cut_short && s->accepted == 0) {
-        if (is_kept && s->has_joined) submitting_announce(request->http, 0);
         writes_answer_cut_short(request);
         return;
     }
