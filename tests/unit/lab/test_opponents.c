@@ -1,6 +1,7 @@
 /* The lab's liars against the count of dissent. */
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stddef.h>
 
 #include <cmocka.h>
 
