@@ -53,7 +53,7 @@ def main():
     code = "".join(read("src", "member", "http", name) for name in ("metrics.c", "causes.c", "followers.c", "hosts.c", "sources.c"))
     code += read("src", "member", "api", "influence.c")
     code += read("src", "member", "http", "health_list.c") + read("src", "member", "http", "host_records.c")
-    code += read("src", "member", "http", "health_checks.c")
+    code += read("src", "member", "http", "health_checks.c") + read("src", "member", "http", "health_dissent.c")
     code += read("src", "common", "health", "troubles.h")
     told = set(re.findall(r'"([a-z0-9_]+)"', code))
     told |= {f"follow_{name}" for name in re.findall(r'"([a-z0-9_]+)"', read("src", "host", "follow", "vitals.c"))}
