@@ -47,7 +47,7 @@ void dissent_table_print(const json_t *members, int name_columns) {
     for (size_t i = 0; i < json_array_size(members); i++)
         dissent_table_print_row(members, json_array_get(members, i), name_columns);
     (void)printf(
-        "\nSTRIKES is the number of opposed verdicts that a third of the askers count. Above %d it costs weight, and at %d all.\n"
+        "\nSTRIKES is the number of opposed verdicts that a third of the members count as askers. Above %d it costs weight, and at %d all.\n"
         "WEIGHT HERE holds on this member's own questions without a subject, where its own count is enough.\n",
         DISSENT_CALM, DISSENT_ALARM);
 }
