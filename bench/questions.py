@@ -1,7 +1,8 @@
-"""Default questions from their ask to their certified verdict, by several programs in turn. A third of the members oppose every verdict.
+"""Default questions from their ask to their certified verdict, by several programs in turn.
 
-A question is asked by one member, or has a subject and is asked by all. Questions come in batches of 500, or one at a time.
-Each figure is the median and the range over the runs, for a question. CPU time is that of all members together.
+As many members as may lie oppose every verdict. A question is asked by one member, or has a subject and is asked by
+all. Questions come in batches of 500, or one at a time. Each figure is the median and the range over the runs, for a
+question. CPU time is that of all members together.
 
     python3 bench/questions.py build/credimus "$(scripts/build-release build 808fe9b6)"
 """
@@ -18,7 +19,12 @@ from cluster import Cluster, Member
 
 BATCH = 500
 # Whether all ask, and how many questions are open at a time.
-KINDS = {"own, in batches": (False, BATCH), "shared, in batches": (True, BATCH), "own, singly": (False, 1), "shared, singly": (True, 1)}
+KINDS = {
+    "own, in batches": (False, BATCH),
+    "shared, in batches": (True, BATCH),
+    "own, singly": (False, 1),
+    "shared, singly": (True, 1),
+}
 
 
 def cpu_seconds(group: Cluster) -> float:
@@ -27,8 +33,13 @@ def cpu_seconds(group: Cluster) -> float:
 
 
 def ask(member: Member, titles: list[str], is_shared: bool) -> list[str]:
-    asks = ({"title": it, "hypotheses": ["a", "b"], "mode": "median"} | ({"subject": it} if is_shared else {}) for it in titles)
-    answer = member.post("/v1/questions?ack=committed", "\n".join(map(json.dumps, asks)) + "\n", kind="application/x-ndjson")
+    asks = (
+        {"title": it, "hypotheses": ["a", "b"], "mode": "median"} | ({"subject": it} if is_shared else {})
+        for it in titles
+    )
+    answer = member.post(
+        "/v1/questions?ack=committed", "\n".join(map(json.dumps, asks)) + "\n", kind="application/x-ndjson"
+    )
     return [one["question"] for one in answer.get("questions", [answer])]
 
 
@@ -43,7 +54,11 @@ def decide(group: Cluster, titles: list[str], is_shared: bool) -> None:
             assert ask(member, titles, is_shared) == ids
         llr = "-50" if member.number >= len(group.members) - liars else "9"
         lines = "\n".join(json.dumps({"question": it, "observation": "all", "llr": llr}) for it in ids)
-        member.post(f"/v1/evidence?atomic=false&ack={'local' if member.number > 0 else 'final'}", lines, kind="application/x-ndjson")
+        member.post(
+            f"/v1/evidence?atomic=false&ack={'local' if member.number > 0 else 'final'}",
+            lines,
+            kind="application/x-ndjson",
+        )
         if member.show(ids[-1])["status"] == "decided":
             return
     group.wait_until(lambda: group.members[0].show(ids[-1])["status"] == "decided", "a verdict")
@@ -67,14 +82,20 @@ def main() -> None:
     parser.add_argument("--batches", type=int, default=20)
     parser.add_argument("--singles", type=int, default=200)
     options = parser.parse_args()
-    figures: dict[tuple[str, str], list[tuple[float, float]]] = {(kind, it): [] for kind in KINDS for it in options.programs}
+    figures: dict[tuple[str, str], list[tuple[float, float]]] = {
+        (kind, it): [] for kind in KINDS for it in options.programs
+    }
     for _ in range(options.runs):
         for program in options.programs:
             with Cluster(options.members, binary=program) as group:
                 for kind, (_, at_once) in KINDS.items():
-                    figures[kind, program].append(measure(group, kind, options.batches if at_once > 1 else options.singles))
+                    figures[kind, program].append(
+                        measure(group, kind, options.batches if at_once > 1 else options.singles)
+                    )
     for (kind, program), runs in figures.items():
-        clock, cpu = (f"{statistics.median(it):.3f} ms ({min(it):.3f} to {max(it):.3f})" for it in zip(*runs, strict=True))
+        clock, cpu = (
+            f"{statistics.median(it):.3f} ms ({min(it):.3f} to {max(it):.3f})" for it in zip(*runs, strict=True)
+        )
         print(f"{kind:20} {clock}, CPU {cpu}  {program}")
 
 

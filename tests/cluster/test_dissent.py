@@ -1,4 +1,4 @@
-"""A group moves to rules 12 with a question open. A steady liar is then named, first at one asker and then everywhere, and owners hear of it.
+"""A group moves to rules 12 with a question open. A steady liar is named at one asker, and then everywhere.
 
 With CREDIMUS_OLD, the program of 0.8.0, that must verify a verdict in which the liar had no weight.
 """
@@ -17,20 +17,26 @@ LIAR_DECIDES = {0: 9, 1: 9, 3: 50}
 
 
 def ask(member: Member, title: str, **terms: object) -> str:
-    return member.post("/v1/questions?ack=final", {"title": title, "hypotheses": ["a", "b"], "mode": "median", **terms})["question"]
+    return member.post(
+        "/v1/questions?ack=final", {"title": title, "hypotheses": ["a", "b"], "mode": "median", **terms}
+    )["question"]
 
 
 def report(group: Cluster, questions: list[str], totals: dict[int, int]) -> str:
     """Returns the status of the last question."""
     group.settle()
     for number, total in totals.items():
-        group.members[number].tell_lines([{"question": it, "observation": "all", "llr": str(total)} for it in questions], ack="final")
+        group.members[number].tell_lines(
+            [{"question": it, "observation": "all", "llr": str(total)} for it in questions], ack="final"
+        )
     group.settle()
     return group.members[0].show(questions[-1])["status"]
 
 
 def causes(member: Member) -> list[str]:
-    return sorted(one["cause"] for one in member.get("/v1/health")["troubles"] if one["cause"].startswith(("member_", "promise_")))
+    return sorted(
+        one["cause"] for one in member.get("/v1/health")["troubles"] if one["cause"].startswith(("member_", "promise_"))
+    )
 
 
 def dissent(member: Member, of: int) -> dict:
@@ -56,7 +62,9 @@ def one_askers_count_is_a_trouble_only_there(group: Cluster, old: str) -> None:
     assert (seen["opposed"], seen["strikes"], seen["weight"], seen["alarmed"]) == ([12, 0, 0, 0], 0, 1, False), seen
     assert seen["here"] == {"strikes": 12, "suspicion": 1, "weight": 0, "alarmed": True}, seen
     said = group.run("status", first.directory, "--check", expect=1)
-    assert "12 of m0's last 12" in said and dissent(first, 0)["window"]["lapses_at"] in said and "remove m3" in said, said
+    assert "12 of m0's last 12" in said and dissent(first, 0)["window"]["lapses_at"] in said and "remove m3" in said, (
+        said
+    )
     assert "12 of m0's 12; ALARM HERE" in group.run("members", first.directory)
     assert 'credimus_member_question_weight_here{member="3",name="m3"} 0\n' in first.metrics()
     assert report(group, [ask(first, "after the move")], LIAR_DECIDES) == "open"
@@ -66,7 +74,9 @@ def one_askers_count_is_a_trouble_only_there(group: Cluster, old: str) -> None:
 def asking_first_hides_nobody(group: Cluster) -> None:
     """Those who join are answered as if nothing were submitted, whether they ask singly or in a list."""
     _, second, third, liar = group.members
-    asks = [{"title": f"shared {i}", "subject": f"pump {i}", "hypotheses": ["a", "b"], "mode": "median"} for i in range(13)]
+    asks = [
+        {"title": f"shared {i}", "subject": f"pump {i}", "hypotheses": ["a", "b"], "mode": "median"} for i in range(13)
+    ]
     questions = [liar.post("/v1/questions?ack=final", it)["question"] for it in asks[:12]]
     group.settle()
     for one in asks[:12] * 2:
@@ -82,7 +92,9 @@ def asking_first_hides_nobody(group: Cluster) -> None:
     second.kill(signal.SIGTERM)
     assert group.run("log", second.directory).count("suspicion of m3: dissent") == 1
     second.start()
-    group.wait_until(lambda: all(causes(member) == ["member_dissents"] for member in group.members), "all name the liar")
+    group.wait_until(
+        lambda: all(causes(member) == ["member_dissents"] for member in group.members), "all name the liar"
+    )
     assert "THIS MEMBER KEEPS OPPOSING" in group.run("status", liar.directory)
     assert 'credimus_cause{cause="member_dissents"} 1' in second.metrics()
     assert 'credimus_member_strikes{member="3",name="m3"} 12\n' in second.metrics()

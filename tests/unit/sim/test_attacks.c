@@ -18,8 +18,8 @@ static struct sim_report attacks_test_run(const char *attack, uint32_t members, 
                                 .byzantine = byzantine,
                                 .attack = attack,
                                 .run_us = 12000000};
-    /* Challenges come by the blocks' hashes, and a short run may have none. */
-    if (strcmp(attack, "perjurer") == 0) config.run_us *= 5;
+    /* Challenges come by the blocks' hashes, and a short run may have none. Nor may it give a picker anything to pick. */
+    if (strcmp(attack, "perjurer") == 0 || strcmp(attack, "picker") == 0) config.run_us *= 5;
     config.has_topics = config.has_checks = strcmp(attack, "rigger") == 0;
     struct sim_report report;
     bool good = sim_run(&config, memory_disk(), &report);
