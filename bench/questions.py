@@ -44,24 +44,20 @@ def ask(member: Member, titles: list[str], is_shared: bool) -> list[str]:
 
 
 def decide(group: Cluster, titles: list[str], is_shared: bool) -> None:
-    """The liars report first, so that the last honest member's report decides."""
-    liars = (len(group.members) - 1) // 3
-    ids = ask(group.members[0], titles, is_shared)
-    for member in reversed(group.members):
-        while member.status()["height"] < group.members[0].status()["height"]:
+    """The liars report first, and then a majority of all, so that the last report decides."""
+    count, asker = len(group.members), group.members[0]
+    liars = (count - 1) // 3
+    reporters = group.members[: liars + count // 2 + 1]
+    ids = ask(asker, titles, is_shared)
+    height = asker.status()["height"]
+    for turn, member in enumerate(reversed(reporters)):
+        while member.status()["height"] < height:
             time.sleep(0.001)
-        if is_shared and member.number > 0:
+        if is_shared and member is not asker:
             assert ask(member, titles, is_shared) == ids
-        llr = "-50" if member.number >= len(group.members) - liars else "9"
-        lines = "\n".join(json.dumps({"question": it, "observation": "all", "llr": llr}) for it in ids)
-        member.post(
-            f"/v1/evidence?atomic=false&ack={'local' if member.number > 0 else 'final'}",
-            lines,
-            kind="application/x-ndjson",
-        )
-        if member.show(ids[-1])["status"] == "decided":
-            return
-    group.wait_until(lambda: group.members[0].show(ids[-1])["status"] == "decided", "a verdict")
+        reports = [{"question": it, "observation": "all", "llr": "-50" if turn < liars else "9"} for it in ids]
+        member.tell_lines(reports, ack="final" if member is asker else "local")
+    group.wait_until(lambda: asker.show(ids[-1])["status"] == "decided", "a verdict")
 
 
 def measure(group: Cluster, kind: str, rounds: int) -> tuple[float, float]:
