@@ -5,7 +5,7 @@ from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from msgspec import Struct
 
-from ._promise import Jury, Promise, Textbook, explain, explain_case, why_open
+from ._promise import IF_INDEPENDENT, Jury, Promise, Textbook, explain, explain_case, why_open
 
 Ack: TypeAlias = Literal["local", "available", "committed", "final"]
 """How safe a write is: stored by this member, held by enough others, ordered by the group, certified."""
@@ -92,6 +92,20 @@ class Terms(Struct, frozen=True):
     by_class: bool = False
 
 
+class Lack(Struct, frozen=True):
+    """Something that an open question still needs for a verdict. A lead is given as odds, N to 1.
+
+    Attributes:
+        enough_if_independent: The same reports would lead by enough, had it been asked with `independent=True`.
+    """
+
+    what: str
+    has: float
+    needs: float
+    detail: str
+    enough_if_independent: bool = False
+
+
 class Belief(Struct, frozen=True):
     """What the group believes about a question, on the word of the member that was asked.
 
@@ -135,6 +149,7 @@ class Belief(Struct, frozen=True):
     promise: Promise | None = None
     textbook: Textbook | None = None
     jury: Jury | None = None
+    lacks: tuple[Lack, ...] = ()
 
     @property
     def probabilities(self) -> dict[str, float]:
@@ -146,6 +161,7 @@ class Belief(Struct, frozen=True):
         if self.jury is not None:
             return explain_case(self.outcome, self.jury.odds, self.jury.one_in, self.status == "open")
         why = why_open(self.probabilities, self.promise, self.terms.decide_at if self.terms else None)
+        why += IF_INDEPENDENT * any(it.enough_if_independent for it in self.lacks)
         return explain(self.outcome, self.hypotheses, self.promise, self.textbook, why)
 
 

@@ -98,6 +98,17 @@ def a_loud_liar_and_a_loaded_prior_pass_no_gate(cluster: Cluster) -> None:
     verify(cluster, question, "--min-probability", "0.6", expect=3)
 
 
+def an_open_question_says_if_independence_would_decide_it(cluster: Cluster) -> None:
+    for each, is_enough in ((4.0, True), (2.0, False)):
+        question, twin = ask(cluster, f"{each} each"), ask(cluster, f"{each} each", "--independent")
+        for it in (question, twin):
+            tell(cluster, it, *[each] * 4)
+        assert (cluster.members[0].show(twin)["status"] == "decided") == is_enough
+        assert [it["enough_if_independent"] for it in cluster.members[0].show(question)["lacks"]] == [is_enough]
+        assert ("only if no two members share evidence." in run(cluster, "show", question).stdout) == is_enough
+        assert "--independent" not in run(cluster, "show", twin).stdout
+
+
 def senseless_terms_are_refused_by_name(cluster: Cluster) -> None:
     for option in (
         "--cap=2",
@@ -230,6 +241,7 @@ def main() -> None:
             a_group_on_rules_7_is_told_how_to_move,
             show_and_verify_make_the_same_promise,
             a_loud_liar_and_a_loaded_prior_pass_no_gate,
+            an_open_question_says_if_independence_would_decide_it,
             senseless_terms_are_refused_by_name,
             a_shared_question_takes_imports_and_a_canary_scores,
             the_older_modes_say_what_they_do_not_withstand,

@@ -11,6 +11,7 @@ import pandas as pd
 
 from cluster import Cluster, dice
 from credimus import Evidence, Member, Refused, UnexpectedVerdict, decide, verify
+from credimus._promise import IF_INDEPENDENT
 
 chance = dice()
 LIMIT = Decimal(2**57) / 10**9
@@ -142,9 +143,10 @@ class Members(unittest.TestCase):
                 member.tell(question, "all", loglik=row, ack="final")
             belief, verdict = members[6].read(question), verify(members[6].certificate(question), cluster.genesis)
             self.assertEqual(belief.mode, "independent" if independent else "median")
-            self.assertEqual((belief.promise, belief.explain()), (verdict.promise, verdict.explain()))
-            self.assertEqual({total.name for total in verdict.promise.totals}, {f"m{i}" for i in range(is_silent, 7)})
             table = decide([None] * is_silent + totals[is_silent:], names, independent=independent, prior=prior)
+            hint = IF_INDEPENDENT * table.enough_if_independent  # a certificate lacks the totals of other hypotheses
+            self.assertEqual((belief.promise, belief.explain()), (verdict.promise, verdict.explain() + hint))
+            self.assertEqual({total.name for total in verdict.promise.totals}, {f"m{i}" for i in range(is_silent, 7)})
             said = [
                 (it.promise.lead_quanta, it.promise.leader, it.promise.rival, it.textbook.log_odds_quanta)
                 + tuple((total.member, total.total_quanta, total.kept) for total in it.promise.totals)

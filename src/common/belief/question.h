@@ -337,6 +337,9 @@ void question_evaluate(const struct question *question, const struct question_co
 void question_promise(const struct question *question, const struct question_context *context,
                       const struct question_result *result, struct promise *promise);
 
+/* Whether a trimmed question would have the lead for a verdict, had it been asked with independent evidence. */
+bool question_leads_if_independent(const struct question *question, const struct question_context *context);
+
 /* The members whose total in a trimmed question favours some rival over `hypothesis` by at least `least` quanta. Weights don't enter. */
 struct member_set question_opposers(const struct question *question, uint32_t hypothesis, int64_t least);
 

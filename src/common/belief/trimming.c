@@ -73,6 +73,15 @@ void question_promise(const struct question *question, const struct question_con
                                  : PROMISE_SILENT;
 }
 
+bool question_leads_if_independent(const struct question *question, const struct question_context *context) {
+    struct trimmed_table table;
+    struct trimmed_result judged = {0};
+    trimming_fill_table(question, context, &table);
+    table.is_independent = true;
+    trimmed_judge(&table, trimmed_leader(&table), &judged);
+    return judged.lead >= table.decide_at;
+}
+
 struct member_set question_opposers(const struct question *question, uint32_t hypothesis, int64_t least) {
     const uint32_t k = question->parameters.hypotheses;
     struct member_set opposers = {{0}};

@@ -253,6 +253,8 @@ struct machine_change {
 struct machine_question machine_question(const struct machine *machine, uint64_t index);
 /* The same, much faster, for a caller that needs neither the evidence nor what is wanted. */
 struct machine_question machine_glance(const struct machine *machine, uint64_t index);
+/* Whether this is an open question under the default rule that would have the lead for a verdict with independent evidence. */
+bool machine_leads_if_independent(const struct machine *machine, const struct question_id *id);
 /* The member's report in the question's current reading, in units of the last decimal. False if it has none that
  * counts, or if the question has ended or is not numeric. */
 bool machine_reading(const struct machine *machine, uint64_t question, uint32_t member, int64_t *ret_value);

@@ -500,27 +500,38 @@ static void entry_put_capped(uint32_t members, uint8_t room[ENTRY_LATER_BYTES], 
     belief->later = (struct later_fields){members > 0, writer_slice(&writer)};
 }
 
-/* Others rely on a question about a subject, so its first asker's count has no say there. */
-static void entry_weigh(const struct setting *setting, const struct question_entry *entry,
-                        const struct record_belief *belief, uint32_t *ret_weights) {
+/* The context may borrow from `own_weights`. Others rely on a question about a subject, so its first asker's count has no say there. */
+static struct question_context entry_weighed_context(const struct setting *setting,
+                                                     const struct question_entry *entry,
+                                                     const struct record_belief *belief,
+                                                     uint32_t own_weights[MEMBERS_MAX]) {
     const struct question_parameters *parameters = question_parameters(entry->question);
+    struct question_context context = entry_judging_context(setting);
+    if (!parameters->has_own_weights) return context;
     const bool is_private = entry_has_owner(entry) && belief->about.subject.bytes == 0;
     const struct dissent_question question = {is_private ? entry->asker : DISSENT_NO_OWNER, parameters->heads,
                                               &parameters->asked};
-    dissent_weigh(setting->dissent, question, setting->base_weights, setting->context.members, ret_weights);
+    dissent_weigh(setting->dissent, question, setting->base_weights, setting->context.members, own_weights);
+    context.own_weights = own_weights;
+    return context;
+}
+
+bool entry_leads_if_independent(const struct setting *setting, const struct question_entry *entry) {
+    uint32_t own_weights[MEMBERS_MAX];
+    struct record_belief belief;
+    if (entry->question == NULL || question_parameters(entry->question)->mode != QUESTION_MEDIAN) return false;
+    entry_belief(entry, &belief);
+    const struct question_context context = entry_weighed_context(setting, entry, &belief, own_weights);
+    return question_leads_if_independent(entry->question, &context);
 }
 
 /* Everything but the height. The belief may then borrow from `room`. */
 static void entry_evaluate(const struct setting *setting, const struct question_entry *entry,
                            uint8_t room[ENTRY_LATER_BYTES], struct record_belief *belief) {
-    struct question_context context = entry_judging_context(setting);
     struct question_result result;
     struct promise promise;
     uint32_t own_weights[MEMBERS_MAX];
-    if (question_parameters(entry->question)->has_own_weights) {
-        entry_weigh(setting, entry, belief, own_weights);
-        context.own_weights = own_weights;
-    }
+    const struct question_context context = entry_weighed_context(setting, entry, belief, own_weights);
     question_evaluate(entry->question, &context, &result);
     entry_fill_numbers(setting, entry->question, &result, belief);
     fill_verdict(setting, entry, &result, belief);

@@ -136,6 +136,8 @@ struct member_set entry_settle(struct setting *setting, struct question_entry *e
                                struct record_belief *ret_belief);
 /* Whether settling an open question would change more of its record than the height. */
 bool entry_is_outdated(const struct setting *setting, const struct question_entry *entry);
+/* Whether an open question under the default rule would have the lead for a verdict with independent evidence. */
+bool entry_leads_if_independent(const struct setting *setting, const struct question_entry *entry);
 /* Settles a question that has ended: frees its opinions once they are no longer needed. */
 void entry_rest(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief);
 /* Call when the entry's family has closed. */

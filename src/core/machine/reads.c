@@ -222,6 +222,12 @@ struct machine_question machine_question(const struct machine *machine, uint64_t
     return question;
 }
 
+bool machine_leads_if_independent(const struct machine *machine, const struct question_id *id) {
+    uint32_t index;
+    return registry_find(&machine->registry, id, &index) &&
+           entry_leads_if_independent(&machine->setting, &machine->registry.entries[index]);
+}
+
 bool machine_reading(const struct machine *machine, uint64_t question, uint32_t member, int64_t *ret_value) {
     struct machine_round round;
     if (machine_round(machine, question, &round) && member_set_has(&round.heard, member)) {

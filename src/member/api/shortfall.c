@@ -49,10 +49,10 @@ static double shortfall_odds(int64_t quanta) {
     return exp(fmin((double)quanta / (double)QUANTA_PER_NAT, SHORTFALL_NATS_MAX));
 }
 
-/* The lead is rounded down, so that it never reads as if it were enough. */
-static void shortfall_put_lead(struct text *text, double has, double needs) {
+/* Leaves the entry open. The lead is rounded down, so that it never reads as if it were enough. */
+static void shortfall_open_lead(struct text *text, double has, double needs) {
     shortfall_open(text, "lead", has, needs);
-    text_format(text, "the lead is %.9g to 1 and has to reach %.9g to 1\"}",
+    text_format(text, "the lead is %.9g to 1 and has to reach %.9g to 1",
                 has < 10 ? floor(has * 10) / 10 : floor(has), round(needs * 100) / 100);
 }
 
@@ -81,14 +81,18 @@ static int64_t shortfall_lead_of_reports(const struct record_belief *belief, con
 }
 
 /* Its lead takes in all else that a verdict needs. */
-static void shortfall_put_trimmed(struct text *text, int64_t lead, int64_t decide_at) {
-    if (lead >= decide_at) return;
+static void shortfall_put_trimmed(struct text *text, int64_t lead, int64_t decide_at, bool is_enough_if_independent) {
     if (lead > 0) {
-        shortfall_put_lead(text, shortfall_odds(lead), shortfall_odds(decide_at));
-        return;
+        shortfall_open_lead(text, shortfall_odds(lead), shortfall_odds(decide_at));
+    } else {
+        shortfall_open(text, "lead", shortfall_odds(lead), shortfall_odds(decide_at));
+        text_put_text(text, "no answer leads once the members' most extreme totals are left out");
     }
-    shortfall_open(text, "lead", shortfall_odds(lead), shortfall_odds(decide_at));
-    text_put_text(text, "no answer leads once the members' most extreme totals are left out\"}");
+    if (is_enough_if_independent)
+        text_put_text(
+            text,
+            ". Asked with --independent, it would lead by enough; choose that only if no two members share evidence");
+    text_format(text, "\", \"enough_if_independent\": %s}", is_enough_if_independent ? "true" : "false");
 }
 
 /* Without the lead, margin and support are 0 by definition, so they are not named as well. */
@@ -101,9 +105,12 @@ static void shortfall_put_all(struct text *text, const struct machine_question *
     if (belief->contributors == 0) return;
     struct promise promise;
     if (record_promise(belief, &promise)) {
-        shortfall_put_trimmed(text, promise.lead, parameters->decide_at);
+        if (promise.lead < parameters->decide_at)
+            shortfall_put_trimmed(text, promise.lead, parameters->decide_at,
+                                  machine_leads_if_independent(machine, &belief->question));
     } else if (lead < parameters->decide_at) {
-        shortfall_put_lead(text, shortfall_odds(lead), shortfall_odds(parameters->decide_at));
+        shortfall_open_lead(text, shortfall_odds(lead), shortfall_odds(parameters->decide_at));
+        text_put_text(text, "\"}");
     } else if (belief->flip_margin == 0 && lead_of_reports <= 0) {
         shortfall_open(text, "evidence", shortfall_odds(lead_of_reports), 1);
         text_put_text(text,
