@@ -10,7 +10,7 @@ const ROWS_SHOWN = 25;
 /** @param {number} share */
 export const rate = (share) => `${(100 * share).toFixed(1)}%`;
 
-const FINDINGS = { kept: 'was kept', broken: 'is broken', unclear: 'is not confirmed, since the sample is too small or has too many blanks' };
+const FINDINGS = { kept: 'was kept', broken: 'is broken', unclear: 'is not confirmed, since too few drawn cases test it, or too many are blank' };
 
 /** @param {any} check a final one */
 export const findingSentence = ({ size, immediate: { decided, wrong, low, high, one_in: oneIn, finding } }) => (decided === 0

@@ -39,7 +39,7 @@ class Immediate(Struct, frozen=True):
         one_in: Their bound; the weakest, if it has changed.
         decided: The drawn cases that had such a verdict. The checker called some `wrong`, and left some `blank`.
         error_rate: Among all drawn cases. `low` and `high` are a 95 % interval, whose upper end counts blanks too.
-        finding: On the bound. It is "unclear" with many blanks, no verdicts, or a sample below ten times `one_in`.
+        finding: On the bound. It is "unclear" with many blanks, no verdicts, or too few cases that test it.
     """
 
     one_in: int

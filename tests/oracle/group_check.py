@@ -120,6 +120,21 @@ def finding(check: Record, one_in: int, verdicts: list[int]) -> list[int]:
     return [one_in, len(given), wrong, blank, *interval, BROKEN if any(is_excess(*it) for it in tests) else doubt]
 
 
+def is_kept_strictly(check: Record, one_in: int, drawn: list[Case]) -> bool:
+    """Whether the drawn cases that test the bound would keep it by themselves, and each class has enough of them."""
+
+    def has_odds(case: Case) -> bool:
+        cast = ballots_of(case)
+        odds = [cast[it[0]][1] for it in check.members if it[0] in cast and not it[3] and it[2] <= case[1]]
+        return case[4] >= 0 or 2 * sum(it > 1 for it in odds) > len(check.members)
+
+    pairs = [(case[4], truth) for case, truth in zip(drawn, check.answers, strict=True) if has_odds(case)]
+    answers = bytes(truth for _, truth in pairs)
+    part = Record(**vars(check) | {"answers": answers, "size": len(answers)})
+    has_classes = all(answers.count(c) >= 10 * one_in for c in range(len(check.classes) * check.by_class))
+    return has_classes and finding(part, one_in, [verdict for verdict, _ in pairs])[-1] == KEPT
+
+
 def wrong_at_most(check: Record, tested: list[str], others: int) -> int:
     counts = Counter(tested).values() if check.by_class else [len(tested)]
     shares = len(check.classes) * ((len(tested) + 1) // check.one_in) if check.by_class else 1
@@ -127,7 +142,7 @@ def wrong_at_most(check: Record, tested: list[str], others: int) -> int:
     return sum(spot_check.limit(len(tested), others, it - 1, 100 - Fraction(5, shares)) for it in depths if it)
 
 
-def compute(check: Record, cases: list[Case]) -> tuple[list[str], list[Any]]:
+def compute(check: Record, cases: list[Case], *, is_strict: bool = False) -> tuple[list[str], list[Any]]:
     """The rows and the summary."""
     draw, rows, scores = GroupDraw(check, cases), [], []
     truth = dict(zip(map(str, draw.sample), map(spelt, check.answers), strict=True))
@@ -142,6 +157,12 @@ def compute(check: Record, cases: list[Case]) -> tuple[list[str], list[Any]]:
     decided, times = sum(it[0] == "decided" for it in found.values()), [case[2] for case in cases]
     at_most = min(decided, wrong_at_most(check, [truth[row] for row in draw.second], len(draw.others)))
     immediate = finding(check, min(case[3] for case in cases), [cases[i][4] for i in draw.sample])
+    if (
+        is_strict
+        and immediate[-1] == KEPT
+        and not is_kept_strictly(check, immediate[0], [cases[i] for i in draw.sample])
+    ):
+        immediate[-1] = UNCLEAR
     return rows, [sha256(row_lines(rows).encode()), min(times), max(times), decided, at_most, *immediate, scores]
 
 
@@ -149,4 +170,5 @@ def repeat(check: Record, leaves: list[bytes]) -> None:
     start, boxes = walk_back([check.until, check.until_hash], leaves)
     demand(start == [check.after, check.after_hash], "all of a check's boxes")
     cases = [case for box in boxes for case in cases_in(box, len(check.classes))]
-    demand(compute(check, cases)[1] == check.summary, "the table that the ballots give")
+    summary = compute(check, cases, is_strict=check.summary[11] == UNCLEAR)[1]
+    demand(summary == check.summary, "the table that the ballots give")

@@ -78,6 +78,7 @@ enum {
     RULES_INQUORATE = 11,    /* a jury counts the cases that ended without a quorum, and whose ballots they lacked */
 
     RULES_DISSENT = 12, /* opposing verdicts costs weight on trimmed questions, and canaries and detectors don't */
+    RULES_STRICT_FINDING = 12, /* only the drawn cases that test a jury's bound count towards "kept" */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

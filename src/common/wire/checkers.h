@@ -34,8 +34,8 @@ bool checkers_have(const struct checkers *checkers, struct slice name);
 enum check_finding {
     FINDING_NONE,
     FINDING_LAPSED,
-    FINDING_BROKEN,  /* chance would give that many mistakes in under 1 of 100 checks */
-    FINDING_UNCLEAR, /* it would be broken if blanks were mistakes; or the sample has no verdict, or is below CHECK_KEPT_FACTOR times one_in */
+    FINDING_BROKEN, /* chance would give that many mistakes in under 1 of 100 checks */
+    FINDING_UNCLEAR, /* it would be broken if blanks were mistakes; or the sample has no verdict, or too few cases (verifier/finding.h) */
     FINDING_KEPT,
 };
 enum { CHECK_KEPT_FACTOR = 10 };

@@ -81,6 +81,7 @@ struct group_check {
     uint32_t checker;                         /* an index into those */
     struct hash nonce, block;
     uint64_t opened_us;
+    bool is_strict; /* of its finding. Only the state of an open check has this; a record that is read does not say */
 
     uint64_t ended_us; /* 0 while it is open */
     enum check_stage stage;

@@ -5,7 +5,9 @@
 OUTLET_COVERS(struct checks, sizeof(struct jury_chain) + 72);
 OUTLET_COVERS(struct open_check, sizeof(struct group_check) + 80 + MEMBERS_MAX * sizeof(struct hash));
 
-static void checks_save_open(const struct open_check *open, uint32_t places, struct outlet *outlet) {
+static void checks_save_open(const struct machine *machine, const struct open_check *open, struct outlet *outlet) {
+    const uint32_t places = machine_places(machine);
+    if (machine->setting.rules >= RULES_STRICT_FINDING) outlet_put_flag(outlet, open->record.is_strict);
     outlet_put_u64(outlet, open->lapses_us);
     outlet_put_u64(outlet, open->turn_ends_us);
     for (uint32_t m = 0; m < places; m++) {
@@ -15,7 +17,7 @@ static void checks_save_open(const struct open_check *open, uint32_t places, str
     }
 }
 
-static void checks_save_jury(const struct topic_slot *topic, uint32_t places, struct outlet *outlet) {
+static void checks_save_jury(const struct machine *machine, const struct topic_slot *topic, struct outlet *outlet) {
     const struct checks *checks = &topic->checks;
     const uint64_t counts[] = {checks->taken.number, checks->skipped, checks->left_out, checks->final_after,
                                checks->final_until};
@@ -28,7 +30,7 @@ static void checks_save_jury(const struct topic_slot *topic, uint32_t places, st
     if (topic_has_open_check(topic)) group_check_put(&writer, &topic->open.record);
     CHECK(writer_status(&writer) == STATUS_OK);
     outlet_put(outlet, bytes, writer.bytes);
-    if (topic_has_open_check(topic)) checks_save_open(&topic->open, places, outlet);
+    if (topic_has_open_check(topic)) checks_save_open(machine, &topic->open, outlet);
 }
 
 void checks_save(const struct machine *machine, struct outlet *outlet) {
@@ -36,15 +38,17 @@ void checks_save(const struct machine *machine, struct outlet *outlet) {
         const struct topic_slot *topic = &machine->topics.slots[slot];
         if (!juries_have_caseload(machine, slot)) continue;
         boxes_save(&topic->boxes, outlet);
-        if (topic_has_checkers(&topic->shown.record.terms)) checks_save_jury(topic, machine_places(machine), outlet);
+        if (topic_has_checkers(&topic->shown.record.terms)) checks_save_jury(machine, topic, outlet);
     }
 }
 
-static enum status checks_load_open(struct open_check *open, uint32_t places, struct reader *reader) {
+static enum status checks_load_open(const struct machine *machine, struct open_check *open, struct reader *reader) {
+    const uint32_t places = machine_places(machine);
     const struct group_check *check = &open->record;
     TRY(group_check_take(reader, &open->record));
     if (check->stage >= CHECK_FINAL || check->members[check->members_count - 1].place >= places)
         return STATUS_BAD_VALUE;
+    if (machine->setting.rules >= RULES_STRICT_FINDING) TRY(reader_flag(reader, &open->record.is_strict));
     TRY(reader_u64(reader, &open->lapses_us));
     TRY(reader_u64(reader, &open->turn_ends_us));
     for (uint32_t m = 0; m < places; m++) {
@@ -68,7 +72,7 @@ static enum status checks_load_jury(const struct machine *machine, struct topic_
     TRY(check_history_take(reader, &topic->shown.record.checks));
     if (topic->shown.record.checks.ended != checks->chain.count || checks->taken.number > topic->boxes.newest.number)
         return STATUS_BAD_VALUE;
-    return topic_has_open_check(topic) ? checks_load_open(&topic->open, machine_places(machine), reader) : STATUS_OK;
+    return topic_has_open_check(topic) ? checks_load_open(machine, &topic->open, reader) : STATUS_OK;
 }
 
 enum status checks_load(struct machine *machine, struct reader *reader) {

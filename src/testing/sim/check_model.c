@@ -182,7 +182,9 @@ static void check_model_end(struct sim_member *body, const struct group_check *c
     check_summary_put(&summary, check, &check->summary);
     const uint32_t heads = roster_heads(machine_roster(body->machine));
     const bool is_guarded = sim->liars <= quorum_minority(heads) || (quorum_is_small(heads) && sim->liars < heads);
-    if (is_guarded && !check_model_has_summary(sim, check, writer_slice(&summary)))
+    struct group_check as_opened = *check;
+    as_opened.is_strict = model->open.record.is_strict;
+    if (is_guarded && !check_model_has_summary(sim, &as_opened, writer_slice(&summary)))
         sim_violation(sim, "a spot check has a second table", "number %" PRIu64, check->link.number);
 }
 

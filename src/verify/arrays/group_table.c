@@ -19,6 +19,8 @@ struct group_work {
     int8_t *answers; /* these two by member, and then by row */
     double *gaps;
     struct slice *texts; /* by row: its subject in its box */
+    uint64_t *sealed_s;  /* likewise */
+    bool *has_odds;      /* likewise, as in a finding_case */
     char *subjects;
     uint64_t *offsets;
     uint16_t *named;
@@ -50,6 +52,8 @@ static size_t group_table_lay_out(const struct group_check *check, size_t boxes_
     work->answers = group_table_take(memory, &used, cells);
     work->gaps = group_table_take(memory, &used, cells * sizeof(double));
     work->texts = group_table_take(memory, &used, rows * sizeof(struct slice));
+    work->sealed_s = group_table_take(memory, &used, rows * sizeof(uint64_t));
+    work->has_odds = group_table_take(memory, &used, rows * sizeof(bool));
     work->subjects = group_table_take(memory, &used, num_max_u64(boxes_bytes, rows * sizeof(uint64_t)));
     work->offsets = group_table_take(memory, &used, (rows + 1) * sizeof(uint64_t));
     work->named = group_table_take(memory, &used, rows * sizeof(uint16_t));
@@ -98,11 +102,13 @@ static void group_table_begin(const struct group_check *check, size_t boxes_byte
 static void group_table_take_case(struct group_work *work, size_t row, const struct boxed_case *one) {
     struct group_table *table = &work->table;
     struct check_summary *summary = &table->summary;
+    uint32_t with_odds = 0;
     table->numbers[row] = one->number;
     table->immediate[row] = (int8_t)one->outcome;
     table->ballots[row] = (uint16_t)one->ballots_count;
     work->named[row] = (uint16_t)num_max_u64(one->ballots_count, table->spot.witnesses);
     work->texts[row] = one->subject;
+    work->sealed_s[row] = one->time_s;
     summary->oldest_s = num_min_u64(summary->oldest_s, one->time_s);
     summary->newest_s = num_max_u64(summary->newest_s, one->time_s);
     summary->immediate.one_in = (uint32_t)num_min_u64(summary->immediate.one_in, one->one_in);
@@ -113,7 +119,9 @@ static void group_table_take_case(struct group_work *work, size_t row, const str
         work->gaps[i * table->votes.rows + row] =
             (double)(ballot->gap > 0 ? ballot->gap : (uint64_t)ballot->cast.odds * BALLOT_GAP_ONE);
         work->has_voted[i] |= ballot->cast.vote >= 0;
+        with_odds += ballot->cast.odds > 1;
     }
+    work->has_odds[row] = 2 * with_odds > table->check->members_count;
 }
 
 static enum status group_table_take_boxes(struct group_work *work, struct reader boxes) {
@@ -190,16 +198,31 @@ static void group_table_hash_rows(const struct group_table *table, struct hash *
     sha256_end(&sha, ret_digest);
 }
 
+static struct check_immediate group_table_judge(const struct group_table *table, uint64_t since_s, bool is_strict) {
+    const struct group_work *work = (const struct group_work *)table;
+    struct finding_case cases[CHECK_SAMPLE_MAX];
+    struct finding_sample sample = {cases, 0, table->summary.immediate.one_in};
+    for (uint32_t i = 0; i < table->check->size; i++) {
+        const uint32_t row = table->drawn[i];
+        if (work->sealed_s[row] >= since_s)
+            cases[sample.count++] =
+                (struct finding_case){table->immediate[row], table->check->answers[i], work->has_odds[row]};
+    }
+    return finding_judge(table->check, sample, is_strict);
+}
+
+struct check_immediate group_table_finding_since(const struct group_table *table, uint64_t since_s) {
+    return group_table_judge(table, since_s, true);
+}
+
 /* A weight is a whole number of 2^-32, below 2^39, so its way through a double loses nothing. */
 static void group_table_sum_up(struct group_work *work) {
     struct group_table *table = &work->table;
     struct check_summary *summary = &table->summary;
-    int8_t verdicts[CHECK_SAMPLE_MAX];
     group_table_hash_rows(table, &summary->digest);
     summary->decided = table->report.rows[CREDIMUS_SPOT_DECIDED];
     summary->wrong_at_most = table->report.wrong_at_most;
-    for (uint32_t i = 0; i < table->check->size; i++) verdicts[i] = table->immediate[table->drawn[i]];
-    summary->immediate = finding_judge(table->check, summary->immediate.one_in, verdicts);
+    summary->immediate = group_table_judge(table, 0, table->check->is_strict);
     for (uint32_t i = 0; i < table->check->members_count; i++) {
         const struct credimus_spot_member *member = &table->report.members[i];
         const int64_t weight = work->has_voted[i] ? (int64_t)(member->weight * OPINION_ONE) : 0;
@@ -233,6 +256,9 @@ enum status group_table_repeat(const struct group_check *check, struct slice lin
     for (struct slice box; lines.bytes > 0;) TRY(certificate_next_piece(&lines, "box", &boxes, &box));
     TRY(group_table_draw(check, writer_slice(&boxes), table));
     group_table_decide(table);
+    /* The record does not say whether its finding was strict, so either rule may give "unclear". */
+    if (check->summary.immediate.finding == FINDING_UNCLEAR)
+        table->summary.immediate = group_table_finding_since(table, 0);
     check_summary_put(&certified, check, &check->summary);
     check_summary_put(&found, check, &table->summary);
     return slice_equal(writer_slice(&certified), writer_slice(&found)) ? STATUS_OK : STATUS_CONFLICT;

@@ -30,6 +30,8 @@ enum status group_table_draw(const struct group_check *check, struct slice boxes
 /* Once the record has answers. */
 void group_table_decide(struct group_table *table);
 struct check_row group_table_row(const struct group_table *table, uint32_t row);
+/* The strict finding on those drawn cases of a decided table that were sealed at or after this second. */
+struct check_immediate group_table_finding_since(const struct group_table *table, uint64_t since_s);
 
 /* Both steps for the `box` lines of a verified certificate. STATUS_CONFLICT if that gives another summary than the record has. */
 size_t group_table_repeat_bytes(const struct group_check *check, struct slice lines);

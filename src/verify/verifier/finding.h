@@ -5,7 +5,17 @@
 
 #include "wire/group_check.h"
 
-/* `verdicts` has one, or -1, for each of the check's answers. They were sealed with odds of at least `one_in`. */
-struct check_immediate finding_judge(const struct group_check *check, uint32_t one_in, const int8_t *verdicts);
+/* Drawn cases, which were sealed with a bound of at least `one_in`. */
+struct finding_sample {
+    const struct finding_case {
+        int8_t verdict, truth; /* -1: undecided, and blank */
+        bool has_odds;         /* a majority of the members gave odds above 1, so that it could have had a verdict */
+    } * cases;
+    uint32_t count, one_in;
+};
+
+/* If it `is_strict`, "kept" also needs enough cases that could have shown otherwise: those with odds, and by class those of each class.
+ * That only ever turns "kept" into "unclear". */
+struct check_immediate finding_judge(const struct group_check *check, struct finding_sample sample, bool is_strict);
 
 #endif
