@@ -74,10 +74,26 @@ class InAGroup(Batch):
         saved.write_text(saved.read_text().replace("row case 1\t", "row case 2\t"))
         self.refuses("", "check.cert")
 
+    def test_a_checker_can_say_that_no_class_fits(self) -> None:
+        for topic, terms in ("odd", []), ("odd-by-class", ["--by-class"]):
+            jury = self.begin(topic, *terms, cases=40)
+            self.call(f"--draw 40 --show texts.csv -o {topic}.csv")
+            head, *rows = self.answered(f"{topic}.csv")
+            self.write("none.csv", [head, *([*row[:3], "?", row[4]] for row in rows)])
+            self.refuses("--sample none.csv", "unfinished")
+            rows[0][3], rows[1][3] = "?", "(no class)"
+            self.write("s.csv", [head, *rows])
+            if terms:
+                self.refuses("--sample s.csv", "a class for every case")
+            else:
+                self.assertIn("counts as a mistake", self.call("--sample s.csv"))
+                self.assertEqual(jury.await_stage(1, "final")["answers"], [None, None, *(row[3] for row in rows[2:])])
+
     def test_the_page_answers_the_check_and_never_opens_another(self) -> None:
         jury = self.begin("page", cases=80)
         words = [*self.files, "--draw", "30", "--show", "texts.csv", "-o", "out.csv"]
         page = Page(self, self.folder, words)
+        self.assertFalse(page.call("look")["needs_classes"])
         page.answer_all(self.truth)
         self.assertEqual(jury.checker.get(f"{jury.path}/1")["stage"], "answering")
         self.assertEqual(page.call("close")["error"], "")

@@ -35,7 +35,7 @@ static struct slice desk_subject(const struct spot_desk *desk, uint32_t place) {
 static const char *desk_stage(const struct spot_desk *desk) { return desk->undecided != NULL ? "review" : "sample"; }
 
 static bool desk_needs_classes(const struct spot_desk *desk) {
-    return desk->undecided != NULL || desk->job->terms.is_by_class || desk->job->numbers != NULL;
+    return desk->undecided != NULL || desk->job->terms.is_by_class;
 }
 
 static int desk_answer_at(const struct spot_desk *desk, uint32_t place) {
@@ -147,7 +147,7 @@ static bool desk_save_answer(struct spot_desk *desk, uint32_t place, int answer)
     int8_t *truth = is_review ? &job->reviews[desk->undecided[place]] : &job->checked.truths[place];
     const int8_t old_truth = *truth;
     *truth = (int8_t)(answer >= 0 ? answer : CREDIMUS_NO_ANSWER);
-    *word = answer == DESK_NO_CLASS && !is_review ? strdup("(no class)") : NULL;
+    *word = answer == DESK_NO_CLASS && !is_review ? strdup(SPOT_NO_CLASS) : NULL;
     if (spot_write(job, is_review ? SPOT_FILE_REVIEW : SPOT_FILE_SAMPLE) != COMMAND_DONE) {
         free(*word);
         *word = old_word;

@@ -191,6 +191,8 @@ json_t *spot_judge_jury(const struct spot_job *job);
 void spot_view_jury(FILE *out, const json_t *jury);
 
 /* spot_report.c */
+/* What the page saves if no class fits. A group takes this and "?", but no other word, since it takes the answers only once. */
+#define SPOT_NO_CLASS "(no class)"
 /* Warns of the cases that have no class, and returns how many there are. */
 uint32_t spot_warn_of_answers(struct spot_job *job);
 json_t *spot_report_draw(struct spot_job *job);

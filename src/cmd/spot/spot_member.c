@@ -101,7 +101,9 @@ static enum status spot_member_advise(struct spot_job *job, size_t cases, uint32
     json_decref(topic);
     TRY(status);
     TRY(spot_advise_size(job, cases, ret_size));
-    const uint64_t size = num_max_u64(*ret_size, (uint64_t)SPOT_SAMPLE_TO_KEEP * job->terms.one_in);
+    /* Classes are seldom equally common, and each needs that many cases. */
+    const uint64_t parts = job->terms.is_by_class ? 2 * json_array_size(job->predictions.hypotheses) : 1;
+    const uint64_t size = num_max_u64(*ret_size, parts * SPOT_SAMPLE_TO_KEEP * job->terms.one_in);
     *ret_size = (uint32_t)num_min_u64(size, num_min_u64(num_max_u64(cases, 2), CHECK_SAMPLE_MAX));
     return STATUS_OK;
 }
@@ -183,20 +185,35 @@ enum status spot_member_draw(struct spot_job *job) {
 
 /* The answers. */
 
+/* Those that are blank, or may be mistyped. If none has a class, that is all of them. */
+static uint32_t spot_member_count_unanswered(const struct spot_job *job) {
+    uint32_t count = 0, with_class = 0;
+    for (uint32_t i = 0; i < job->draw->stamp.size; i++) {
+        const char *word = job->checked.strangers[i];
+        const bool fits_none = word != NULL && (strcmp(word, "?") == 0 || strcmp(word, SPOT_NO_CLASS) == 0);
+        count += job->checked.truths[i] < 0 && (!fits_none || job->terms.is_by_class);
+        with_class += job->checked.truths[i] >= 0;
+    }
+    return with_class > 0 ? count : job->draw->stamp.size;
+}
+
 enum status spot_member_answer(struct spot_job *job) {
     struct importer *importer = &job->run.importer;
     struct reply reply = {0};
-    const uint32_t lacking = spot_warn_of_answers(job);
+    const uint32_t lacking = spot_member_count_unanswered(job);
+    (void)spot_warn_of_answers(job);
     if (lacking > 0) {
         known_print_warnings(importer, job->warnings, 0);
         return importer_fail(
             importer, STATUS_MISSING,
-            "the sample is unfinished: %u of its %u cases have none of the jury's classes. Nothing was sent, since the group takes the answers only once",
-            lacking, job->draw->stamp.size);
+            "the sample is unfinished: %u of its %u cases have none of the jury's classes. Nothing was sent, since the group takes the answers only once. %s",
+            lacking, job->draw->stamp.size,
+            job->terms.is_by_class ? "A bound by class needs a class for every case"
+                                   : "Where no class fits, answer ?");
     }
     json_t *answers = json_array();
-    for (uint32_t i = 0; i < job->draw->stamp.size; i++)
-        MUST(json_array_append_new(answers, json_string(job->classes[job->checked.truths[i]])));
+    for (const int8_t *truth = job->checked.truths; truth < job->checked.truths + job->draw->stamp.size; truth++)
+        MUST(json_array_append_new(answers, *truth >= 0 ? json_string(job->classes[*truth]) : json_null()));
     enum status status =
         spot_member_call(job, "/answers?ack=committed",
                          json_pack("{s:s, s:o}", "seed", job->draw->stamp.seed, "answers", answers), &reply);
