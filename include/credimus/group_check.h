@@ -18,7 +18,7 @@ extern "C" {
 #define CREDIMUS_FINDING_NONE    0 /* no check has ended */
 #define CREDIMUS_FINDING_LAPSED  1
 #define CREDIMUS_FINDING_BROKEN  2
-#define CREDIMUS_FINDING_UNCLEAR 3 /* the sample is too small, has too many blanks, or has no immediate verdict */
+#define CREDIMUS_FINDING_UNCLEAR 3 /* too few drawn cases test the bound, or too many are blank */
 #define CREDIMUS_FINDING_KEPT    4
 
 /* All of a jury's spot checks, as the certificate was signed. They are numbered from 1, and 0 stands for none. */
@@ -117,6 +117,9 @@ int credimus_check_next(struct credimus_list *rows, struct credimus_check_row *r
  * CREDIMUS_HOLDS, CREDIMUS_INVALID if the result differs, CREDIMUS_UNEXPECTED without ballots, or CREDIMUS_MISUSE with too little memory. */
 size_t credimus_check_repeat_size(const struct credimus_check *check);
 int credimus_check_repeat(const struct credimus_check *check, void *memory, size_t memory_size);
+/* The same, and for CREDIMUS_HOLDS also the finding on only those drawn cases that were sealed at or after `since_s`. */
+int credimus_check_since(const struct credimus_check *check, uint64_t since_s, void *memory, size_t memory_size,
+                         struct credimus_immediate *immediate);
 
 /* Gives the `calls` with all certified ballots, for credimus_calls_next, and counts the cases that may have taken further ones. The calls
  * also point into `memory`, which has late->memory_size bytes, aligned as by malloc. Returns 0 or an error code. */

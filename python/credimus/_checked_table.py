@@ -1,7 +1,7 @@
 """A spot check on files is one person's word. The group signs its own, and this verifies that table offline."""
 
 from array import array
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from fractions import Fraction
@@ -102,6 +102,7 @@ def verify_spot_check(
     one_in: int = 0,
     after: str | int | None = None,
     require_ballots: bool = False,
+    checkers: str | Iterable[str] | None = None,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
@@ -109,14 +110,15 @@ def verify_spot_check(
     """Check offline that this is the table of a group's spot check; otherwise like `verify_table`.
 
     If the certificate has the ballots, the sample and the table are computed again. Whoever serves it can leave them
-    out, unless you `require_ballots`.
+    out, unless you `require_ballots`. Name the `checkers` that you trust; otherwise every one must be honest.
     """
     file, audit = _certificate(certificate), _library.Audit()
     demand = _demand(_library.CHECKED_TABLE, _policy(None, None, 0, threshold), topic)
     found, founder_alone = _judge(file, genesis, roster, demand, max_age, one_in, after, audit=audit)
     check = audit.check
+    demand_checker(check, checkers)
     if check.boxes.size:
-        _repeat(check)
+        finding_since(check, 0)
     elif require_ballots:
         raise UnexpectedVerdict("the certificate is valid, but it lacks the ballots")
     members = [_member(it) for it in check.members[: check.members_count]]
@@ -154,11 +156,22 @@ def history_of(history: _library.CheckHistory) -> CheckHistory:
     )
 
 
-def _repeat(check: _library.Check) -> None:
-    size = library.credimus_check_repeat_size(check)
+def demand_checker(check: _library.Check, checkers: str | Iterable[str] | None) -> None:
+    """None takes in everybody."""
+    name = check.members[check.checker].name.decode()
+    if checkers is not None and name not in ([checkers] if isinstance(checkers, str) else checkers):
+        raise UnexpectedVerdict(
+            f"the certificate is valid, but spot check {check.number} is the word of {name}, who is not in checkers"
+        )
+
+
+def finding_since(check: _library.Check, since_s: int) -> str:
+    """Computes the table again from its ballots, and judges the drawn cases that were sealed from that second on."""
+    size, found = library.credimus_check_repeat_size(check), _library.Immediate()
     memory = zeros("B", size)
-    if library.credimus_check_repeat(check, address(memory), size) != _library.HOLDS:
+    if library.credimus_check_since(check, since_s, address(memory), size, found) != _library.HOLDS:
         raise InvalidCertificate("the certificate is not valid: its ballots give another table than the signed one")
+    return str(FINDINGS[found.finding])
 
 
 def _columns(rows: _library.List) -> dict[str, Any]:

@@ -26,7 +26,7 @@ from ._errors import BadAnswer, InvalidCertificate, Refused, UnexpectedVerdict, 
 from ._events import Events
 from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
 from ._labels import for_each_hypothesis, is_a, listed, some, text_of
-from ._recent_check import demand_recent_check
+from ._recent_check import RecentCheck, demand_recent_check, fetch_recent_check
 from ._rounds import Round, Rounds
 from ._sightings import Receipt, Refusal, Reported, Sighting, portions
 from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
@@ -515,6 +515,7 @@ class Member:
         expect: object = None,
         timeout: Duration = 3600,
         checked_within: Duration | None = None,
+        checkers: str | Iterable[str] | None = None,
         **demands: Any,
     ) -> Verdict:
         """Wait until a jury has sealed a case, also while the member restarts, and verify its certificate.
@@ -525,8 +526,9 @@ class Member:
             genesis: As for `verify`. The member itself need not be trusted.
             expect: The hypothesis that it must be decided for. Default: any.
             timeout: How long to wait.
-            checked_within: Also demand that the last spot check that has ended found the jury's bound kept, and has
-                a case that is so recent. A check that is still open changes nothing.
+            checked_within: Also demand that the last spot check that has ended found the jury's bound kept, on the
+                cases from within that time. A check that is still open changes nothing.
+            checkers: With `checked_within`, the members who may have answered that check. Default: any checker.
             demands: Further arguments of `verify`, such as one_in=20.
 
         Raises:
@@ -535,11 +537,13 @@ class Member:
         """
         (case,), wanted = subjects_of([subject]), _label(expect)
         within = None if checked_within is None else seconds(checked_within)
+        if within is None and checkers is not None:
+            raise ValueError("checkers needs checked_within")
         check = partial(verify, genesis=genesis, topic=topic, subject=case, expect=wanted, **demands)
         with suppress(InvalidCertificate):
             check(certificate=b"")  # A job that is set up wrongly must not wait for a verdict.
 
-        def look(connection: Connection) -> tuple[bytes, bytes]:
+        def look(connection: Connection) -> tuple[bytes, RecentCheck | None]:
             jury = decode(connection.fetch(_topic(topic), {}), Topic)
             if jury.kind != "jury":
                 raise ValueError(f"{topic} is a {jury.kind}, not a jury")
@@ -551,9 +555,11 @@ class Member:
             if belief.status == "open":
                 raise NotYet("the case still takes votes")
             sealed = connection.fetch(f"/v1/certificates/{_id(belief.question)}", {})
-            return sealed, b"" if within is None else connection.fetch(f"{_topic(topic)}/table", {"limit": 1})
+            if within is None:
+                return sealed, None
+            return sealed, fetch_recent_check(connection, _topic(topic), within, LIST_BYTES_MAX)
 
-        certificate, table = await_answer(self._connection, seconds(timeout), look)
+        certificate, recent = await_answer(self._connection, seconds(timeout), look)
         try:
             verdict = check(certificate=certificate)
         except UnexpectedVerdict:  # An undecided case fails any demand, which would hide the cause.
@@ -562,8 +568,8 @@ class Member:
                 raise
         if verdict.outcome is None or verdict.is_open:
             raise UnexpectedVerdict(f"the certificate is valid, but {case!r} has no final verdict")
-        if within is not None:
-            demand_recent_check(certificate, table, genesis, within, demands)
+        if recent is not None:
+            demand_recent_check(certificate, recent, genesis, checkers, demands)
         return verdict
 
     def table_certificate(
@@ -612,8 +618,8 @@ class Member:
 
         Args:
             check: From `draw_spot_check`.
-            truth: A list in the order of `check.subjects`, or a mapping or Series by subject. None and NaN are blanks,
-                which count as mistakes.
+            truth: A list in the order of `check.subjects`, or a mapping or Series by subject. None and NaN say that no
+                class fits, which counts as a mistake.
             timeout: How long to wait for the group to take the answers, and then for the table.
         """
         return _checking.answer(self._connection, _checks(check.topic), check, truth, seconds(timeout))

@@ -86,9 +86,9 @@ class GroupChecks(unittest.TestCase):
 
         before = "has ended yet"
         for day, (skill, size, after) in enumerate(
-            [(3, 100, None), (-3, 100, "broken"), (3, 40, "unclear"), (3, 100, None)]
+            [(3, 300, None), (-3, 100, "broken"), (3, 150, "unclear"), (3, 300, None)]
         ):
-            truth = cases(1000 * day, 150)
+            truth = cases(1000 * day, 300)
             cast("door", truth, [calibration.ballots(scores(truth, skill)) for _ in MEMBERS])
             check = checker.draw_spot_check("door", size)
             assert_gate(before)
@@ -96,8 +96,31 @@ class GroupChecks(unittest.TestCase):
             position, before = self.table("door", after=position).until, after
             assert_gate(after)
         assert_gate("dates from", 0)
+        MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers=["m1", "m0"])
+        with self.assertRaisesRegex(UnexpectedVerdict, "the word of m0"):
+            MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers="m00")
+        self.assertRaisesRegex(UnexpectedVerdict, "the word of m0", self.table, "door", checkers=[])
         with mock.patch("credimus._recent_check.time", mock.Mock(time=lambda: time.time() - 3600)):
             assert_gate("from the future")
+
+    def test_old_cases_do_not_open_the_gate(self) -> None:
+        propose("holiday", checkers=["m0"])
+        for first, vote, refusal in (0, "legit", None), (1000, "fraud", "within that time.*broken"):
+            old, recent = (
+                dict.fromkeys(range(*it), "legit") for it in ((first, first + 900), (first + 900, first + 1000))
+            )
+            cast("holiday", old, [Ballots.claimed(["legit"] * 900, CLASSES)] * 4)
+            time.sleep(2)
+            began = time.time()
+            cast("holiday", recent, [Ballots.claimed([vote] * 100, CLASSES)] * 4)
+            final = MEMBERS[0].answer_spot_check(MEMBERS[0].draw_spot_check("holiday", 1000), old | recent)
+            self.assertEqual(final.immediate.finding, "kept")
+            GROUP.settle()
+            with (
+                mock.patch("credimus._recent_check.time", mock.Mock(**{"time.return_value": began})),
+                self.assertRaisesRegex(UnexpectedVerdict, refusal) if refusal else self.subTest(),
+            ):
+                MEMBERS[1].gate("holiday", 0, GROUP.genesis, checked_within=1)
 
     def test_a_table_has_the_late_ballots_and_counts_what_it_may_lack(self) -> None:
         propose("quick", early=True)

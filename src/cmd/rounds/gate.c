@@ -3,6 +3,7 @@
 #include <time.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "cmd/client/client.h"
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
@@ -10,6 +11,7 @@
 #include "cmd/terminal/screen.h"
 #include "cmd/verify/trusting.h"
 #include "cmd/verify/verify.h"
+#include "codec/rfc3339.h"
 
 /* Those from OPTION_TOPIC on are verify's too. */
 enum {
@@ -17,6 +19,7 @@ enum {
     OPTION_OUTPUT,
     OPTION_ANY,
     OPTION_CHECKED_WITHIN,
+    OPTION_CHECKER,
     OPTION_TOPIC,
     OPTION_GENESIS,
     OPTION_EXPECT
@@ -27,7 +30,8 @@ static const struct option_spec options[] = {
     {"output", "FILE", "also save the certificate, whatever it says", 'o'},
     {"any", NULL, "instead of --expect: let every verdict pass, but no undecided case", 0},
     {"checked-within", "TIME",
-     "require that the jury's last spot check found its bound kept, and has a case this recent", 0},
+     "require that the jury's last spot check found its bound kept, on the cases from within this time", 0},
+    {"checker", "NAME,...", "with --checked-within: require that one of these members has answered that check", 0},
     {"topic", "NAME", "the jury", 0},
     TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "the verdict that passes (default: pass)", 0},
@@ -48,8 +52,8 @@ struct gate_wait {
     const struct invocation *invocation;
     struct client *client;
     bool knows_jury;
-    struct reply table; /* with --checked-within */
-    uint64_t within_us;
+    struct reply table, check; /* with --checked-within, like the next two */
+    uint64_t within_us, since_s;
     char outcome[SUBJECT_BYTES_MAX + 1];     /* by the member's word; empty if there is none */
     char said[sizeof(struct config_detail)]; /* what it is waiting for */
 };
@@ -134,13 +138,40 @@ static int gate_look_at_jury(struct gate_wait *wait) {
     return code;
 }
 
+/* `rest` follows the jury's own path. */
+static int gate_get_of_jury(struct gate_wait *wait, const char *rest, struct reply *ret_reply) {
+    char path[ROUND_PATH_BYTES];
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/%s", option_text(wait->invocation, OPTION_TOPIC, ""), rest);
+    return gate_get(wait, path, ret_reply);
+}
+
+/* The member's word only saves fetching what can't help. If it is false, the proof falls short. */
+static int gate_look_at_last_check(struct gate_wait *wait) {
+    char rest[80];
+    struct reply reply;
+    uint64_t oldest_us = 0;
+    int code = gate_get_of_jury(wait, "spot-checks?limit=1", &reply);
+    if (code != COMMAND_DONE) return code;
+    const bool is_kept = strcmp(reply_text(reply.json, "finding", ""), "kept") == 0;
+    reply_free(&reply);
+    if (!is_kept || (code = gate_get_of_jury(wait, "spot-checks/last", &reply)) != COMMAND_DONE) return code;
+    const bool is_within =
+        rfc3339_read(slice_of_text(reply_text(reply.json, "oldest_case", "")), &oldest_us) == STATUS_OK &&
+        oldest_us / 1000000 >= wait->since_s;
+    (void)snprintf(rest, sizeof rest, "spot-checks/%lld/certificate%s", reply_whole(reply.json, "number"),
+                   is_within ? "" : "?ballots=true");
+    reply_free(&reply);
+    return gate_get_of_jury(wait, rest, &wait->check);
+}
+
 /* Any table proves what the jury's spot checks have found. */
 static int gate_look_at_checks(struct gate_wait *wait) {
-    char path[ROUND_PATH_BYTES];
+    const uint64_t now_us = command_wall_us();
     if (!option_given(wait->invocation, OPTION_CHECKED_WITHIN)) return COMMAND_DONE;
-    (void)snprintf(path, sizeof path, "/v1/topics/%s/table?limit=1", option_text(wait->invocation, OPTION_TOPIC, ""));
+    wait->since_s = (now_us - num_min_u64(wait->within_us, now_us) + 999999) / 1000000;
     reply_free(&wait->table);
-    return gate_get(wait, path, &wait->table);
+    const int code = gate_get_of_jury(wait, "table?limit=1", &wait->table);
+    return code == COMMAND_DONE ? gate_look_at_last_check(wait) : code;
 }
 
 static int gate_look(struct gate_wait *wait, const char *path, struct reply *ret_certificate) {
@@ -177,6 +208,10 @@ static void gate_set(struct invocation *verify, const char *name, const char *va
     verify->values[option] = value;
 }
 
+static struct slice gate_bytes_of(const struct reply *reply) {
+    return slice_of(reply->text != NULL ? reply->text : "", reply->bytes);
+}
+
 /* An empty certificate checks only the options. With --any, a certificate must prove the outcome that the member has named. */
 static int gate_verify(const struct gate_wait *wait, struct slice certificate) {
     const struct invocation *invocation = wait->invocation;
@@ -190,8 +225,8 @@ static int gate_verify(const struct gate_wait *wait, struct slice certificate) {
              option_given(invocation, OPTION_ANY) ? wait->outcome : option_text(invocation, OPTION_EXPECT, "pass"));
     gate_set(&verify, "subject", invocation->arguments[1]);
     if (certificate.data == NULL) return verify_check_options(&verify);
-    const struct recent_check recent = {slice_of(wait->table.text != NULL ? wait->table.text : "", wait->table.bytes),
-                                        wait->within_us};
+    const struct recent_check recent = {gate_bytes_of(&wait->table), gate_bytes_of(&wait->check), wait->since_s,
+                                        option_text(invocation, OPTION_CHECKER, NULL)};
     return verify_run_on(&verify, certificate, option_given(invocation, OPTION_CHECKED_WITHIN) ? &recent : NULL);
 }
 
@@ -207,6 +242,8 @@ static int gate_run(const struct invocation *invocation) {
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "timeout", timeout);
     if (within != NULL && options_duration(within, &wait.within_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "checked-within", within);
+    if (within == NULL && option_given(invocation, OPTION_CHECKER))
+        return command_misuse(invocation, "--checker needs --checked-within");
     if (option_given(invocation, OPTION_ANY) && option_given(invocation, OPTION_EXPECT))
         return command_misuse(invocation, "give either --any or --expect");
     int code = round_path(invocation, option_text(invocation, OPTION_TOPIC, NULL), "question",
@@ -216,12 +253,12 @@ static int gate_run(const struct invocation *invocation) {
     if (code != COMMAND_DONE) return code;
     code = gate_fetch(&wait, path, timeout_us, &reply);
     client_close(wait.client);
-    if (code != COMMAND_DONE) return code;
-    struct slice certificate = slice_of(reply.text != NULL ? reply.text : "", reply.bytes);
-    if (output != NULL) code = output_write(invocation, output, certificate);
+    const struct slice certificate = gate_bytes_of(&reply);
+    if (code == COMMAND_DONE && output != NULL) code = output_write(invocation, output, certificate);
     if (code == COMMAND_DONE) code = gate_verify(&wait, certificate);
     reply_free(&reply);
     reply_free(&wait.table);
+    reply_free(&wait.check);
     return code;
 }
 

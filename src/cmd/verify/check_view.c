@@ -109,3 +109,14 @@ json_t *check_view_json(const struct verify_result *result, const struct group_c
     signers_add(json, result);
     return json;
 }
+
+bool check_view_is_by(const struct group_check *check, const char *checkers) {
+    const struct slice checker = slice_of_text(check->members[check->checker].name);
+    if (checkers == NULL) return true;
+    for (const char *name = checkers;; name++) {
+        const size_t bytes = strcspn(name, ",");
+        if (slice_equal(slice_of(name, bytes), checker)) return true;
+        name += bytes;
+        if (*name == '\0') return false;
+    }
+}

@@ -18,6 +18,7 @@
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
+#include "cmd/verify/check_view.h"
 #include "cmd/verify/logged_view.h"
 #include "cmd/verify/shown.h"
 #include "cmd/verify/table_view.h"
@@ -54,6 +55,7 @@ enum {
     OPTION_SUBJECT,
     OPTION_ABSENT,
     OPTION_SPOT_CHECK,
+    OPTION_CHECKER,
     OPTION_AFTER,
     OPTION_WHOLE,
     OPTION_MAX_MISSING,
@@ -94,6 +96,7 @@ static const struct option_spec options[] = {
     {"absent", "SUBJECT",
      "require proof that the topic has no verdict on this subject, and no cover (default: " TOPIC_THREATS ")", 0},
     {"spot-check", NULL, "require the table of a jury's spot check, in place of its immediate verdicts", 0},
+    {"checker", "NAME,...", "require a spot check that one of these members has answered", 0},
     {"after", "POSITION", "require a table that goes on from this position, without a gap", 0},
     {"whole", NULL, "require a table which proves that no sealed case follows it, and that no begun case lacks a row",
      0},
@@ -425,12 +428,39 @@ static int verify_check_report(const struct invocation *invocation, struct verif
     return VERIFY_UNEXPECTED;
 }
 
+static bool verify_wants_whole(const struct invocation *invocation) {
+    return option_given(invocation, OPTION_WHOLE) || option_given(invocation, OPTION_MAX_MISSING);
+}
+
+/* A check's table can't be cut short, but cases can fall before it. Those that lapse are counted only for the whole jury. */
+static int verify_check_spot_check(const struct invocation *invocation, const struct verify_case *file) {
+    const uint64_t lapsed = file->result.table.jury.caseload.lapsed;
+    struct group_check check;
+    char flaw[256];
+    if (file->result.claim != CLAIM_CHECK) return COMMAND_DONE;
+    MUST(group_check_read(file->result.check.record, &check));
+    if (!check_view_is_by(&check, option_text(invocation, OPTION_CHECKER, NULL)))
+        (void)snprintf(flaw, sizeof flaw, "it is the word of %s, whom --checker does not name",
+                       check.members[check.checker].name);
+    else if (verify_wants_whole(invocation) && (uint128)check.left_out + check.skipped + lapsed > file->max_missing)
+        (void)snprintf(flaw, sizeof flaw,
+                       "cases are in no checked table: %" PRIu64 " had no quorum, %" PRIu64
+                       " were too old, and %" PRIu64
+                       " of the jury's have lapsed, where --max-missing allows %" PRIu64,
+                       check.left_out, check.skipped, lapsed, file->max_missing);
+    else
+        return COMMAND_DONE;
+    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but %s",
+                         invocation->arguments[0], flaw);
+    return VERIFY_UNEXPECTED;
+}
+
 /* Whoever serves a table chooses its end, and can take its count off. */
 static int verify_check_whole(const struct invocation *invocation, const struct verify_case *file) {
     const struct verified_table *table = &file->result.table;
     const uint64_t missing = table->pending + table->lapsed;
     char flaw[160] = "it lacks the count of its jury's cases";
-    if (!option_given(invocation, OPTION_WHOLE) && !option_given(invocation, OPTION_MAX_MISSING)) return COMMAND_DONE;
+    if (!verify_wants_whole(invocation) || file->result.claim == CLAIM_CHECK) return COMMAND_DONE;
     if (table->sealed_later > 0)
         (void)snprintf(flaw, sizeof flaw, "cases were sealed after its end: %" PRIu64, table->sealed_later);
     else if (missing > file->max_missing)
@@ -501,33 +531,45 @@ static int verify_check_history(const struct invocation *invocation, const struc
         is_saved ? path : "FILE");
 }
 
-/* The table is judged by the same trust as the verdict, whose texts still lie in the scratch. */
-static int verify_check_recent(const struct invocation *invocation, const struct verify_case *file) {
+/* It is judged by the same trust as the verdict, whose texts still lie in the scratch. */
+static int verify_judge_beside(const struct invocation *invocation, const struct verify_case *file,
+                               struct slice certificate, enum verify_wanted wanted, struct verify_case *beside) {
     const struct verify_policy policy = {.pinned = file->policy.pinned,
                                          .has_threshold = file->policy.has_threshold,
                                          .threshold = file->policy.threshold,
-                                         .wanted = WANTED_TABLE,
+                                         .wanted = wanted,
                                          .topic = file->result.topic_name};
-    const struct history history = history_of(file->recent->table);
-    char flaw[RECENT_CHECK_FLAW_BYTES];
+    const struct history history = history_of(certificate);
     enum verify_step step;
-    int code = verify_check_history(invocation, file, &history);
+    const int code = verify_check_history(invocation, file, &history);
     if (code != COMMAND_DONE) return code;
-    struct verify_case *table = calloc(1, sizeof *table);
+    const enum status status = verify_certificate(certificate, &file->trusting.genesis, &policy, beside->scratch,
+                                                  sizeof beside->scratch, &beside->result, &step);
+    if (status == STATUS_OK) return COMMAND_DONE;
+    return command_refuse(invocation, status_name(status), "REFUSED the proof of the jury's spot checks: %s",
+                          verify_step_fault(step));
+}
+
+static int verify_check_recent(const struct invocation *invocation, const struct verify_case *file) {
+    const struct recent_check *recent = file->recent;
+    struct verify_case *table = calloc(2, sizeof *table), *check = table + 1;
+    char room[RECENT_CHECK_FLAW_BYTES];
+    const char *flaw = NULL;
     CHECK(table != NULL);
-    const enum status status = verify_certificate(file->recent->table, &file->trusting.genesis, &policy,
-                                                  table->scratch, sizeof table->scratch, &table->result, &step);
-    if (status != STATUS_OK) {
-        code = command_refuse(invocation, status_name(status), "REFUSED the proof of the jury's spot checks: %s",
-                              verify_step_fault(step));
-    } else if (recent_check_flaw(&file->result, &table->result, file->policy.one_in, file->recent->within_us,
-                                 command_wall_us(), flaw) != NULL) {
-        (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but %s",
-                             invocation->arguments[0], flaw);
-        code = VERIFY_UNEXPECTED;
-    }
+    int code = verify_judge_beside(invocation, file, recent->table, WANTED_TABLE, table);
+    if (code == COMMAND_DONE)
+        flaw = recent_check_history_flaw(recent, &file->result, &table->result, file->policy.one_in, room);
+    if (code == COMMAND_DONE && flaw == NULL && recent->check.bytes == 0)
+        flaw = "the member has not served the last spot check";
+    if (code == COMMAND_DONE && flaw == NULL)
+        code = verify_judge_beside(invocation, file, recent->check, WANTED_CHECK, check);
+    if (code == COMMAND_DONE && flaw == NULL)
+        flaw = recent_check_flaw(recent, &table->result.table.jury, &check->result, room);
     free(table);
-    return code;
+    if (flaw == NULL) return code;
+    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but %s",
+                         invocation->arguments[0], flaw);
+    return VERIFY_UNEXPECTED;
 }
 
 /* Of a valid certificate. */
@@ -570,6 +612,7 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     if (code == COMMAND_DONE) code = verify_check_case(invocation, &file->result, only);
     if (code == COMMAND_DONE) code = verify_check_report(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_whole(invocation, file);
+    if (code == COMMAND_DONE) code = verify_check_spot_check(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_future(invocation, &file->result);
     if (code == COMMAND_DONE) code = verify_check_spelling(invocation, &file->result);
     if (code == COMMAND_DONE && file->recent != NULL) code = verify_check_recent(invocation, file);
@@ -651,8 +694,8 @@ static int verify_take_wanted(const struct invocation *invocation, enum verify_w
         {OPTION_AFTER, table},
         {OPTION_CASE, table},
         {OPTION_SPOT_CHECK, WANTED_CHECK},
-        {OPTION_WHOLE, WANTED_TABLE},
-        {OPTION_MAX_MISSING, WANTED_TABLE},
+        {OPTION_WHOLE, table},
+        {OPTION_MAX_MISSING, table},
         {OPTION_REPORT, WANTED_REPORT},
     };
     const char *before = NULL;
@@ -661,6 +704,8 @@ static int verify_take_wanted(const struct invocation *invocation, enum verify_w
     for (uint32_t option = OPTION_AUTHOR; option <= OPTION_CONTENT && !is_report; option++)
         if (option_given(invocation, option))
             return command_misuse(invocation, "--%s needs --report", options[option].name);
+    if (option_given(invocation, OPTION_CHECKER) && table != WANTED_CHECK)
+        return command_misuse(invocation, "--checker needs --spot-check");
     *ret_wanted = WANTED_ANY;
     for (size_t i = 0; i < sizeof implied / sizeof *implied; i++) {
         uint32_t option = implied[i].option;

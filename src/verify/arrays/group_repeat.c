@@ -17,10 +17,20 @@ size_t credimus_check_repeat_size(const struct credimus_check *check) {
     return group_table_repeat_bytes(&record, slice_of(check->boxes.rest, check->boxes.size));
 }
 
-int credimus_check_repeat(const struct credimus_check *check, void *memory, size_t memory_size) {
+int credimus_check_since(const struct credimus_check *check, uint64_t since_s, void *memory, size_t memory_size,
+                         struct credimus_immediate *immediate) {
     const struct slice boxes = slice_of(check->boxes.rest, check->boxes.size);
     struct group_check record;
     if (group_repeat_read(check, &record) != STATUS_OK) return CREDIMUS_UNEXPECTED;
-    if (memory_size < group_table_repeat_bytes(&record, boxes)) return CREDIMUS_MISUSE;
-    return group_table_repeat(&record, boxes, memory) == STATUS_OK ? CREDIMUS_HOLDS : CREDIMUS_INVALID;
+    if (immediate == NULL || memory_size < group_table_repeat_bytes(&record, boxes)) return CREDIMUS_MISUSE;
+    if (group_table_repeat(&record, boxes, memory) != STATUS_OK) return CREDIMUS_INVALID;
+    const struct check_immediate found = group_table_finding_since(memory, since_s);
+    *immediate = (struct credimus_immediate){found.one_in, found.decided, found.wrong,  found.blank,
+                                             found.low,    found.high,    found.finding};
+    return CREDIMUS_HOLDS;
+}
+
+int credimus_check_repeat(const struct credimus_check *check, void *memory, size_t memory_size) {
+    struct credimus_immediate unused;
+    return credimus_check_since(check, UINT64_MAX, memory, memory_size, &unused);
 }
