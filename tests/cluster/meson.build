@@ -56,6 +56,7 @@ foreach name, arguments : {
   'clone': [],
   'contents': [],
   'report_proofs': [],
+  'repeats': [],
   'combine': [],
   'spot_check': [],
   'spot_finish': [],

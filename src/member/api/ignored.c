@@ -67,6 +67,23 @@ const struct ignored_item *ignored_at(const struct ignored *ignored, uint64_t se
     return NULL;
 }
 
+/* A question that has given way had no item in a later batch than the newest of any that is left. */
+static bool ignored_may_have_dropped(const struct ignored *ignored, uint64_t seq) {
+    if (ignored->taken < IGNORED_QUESTIONS) return false;
+    for (uint32_t number = 0; number < IGNORED_QUESTIONS; number++)
+        if (ignored->questions[number].count > 0 && newest_seq(&ignored->questions[number]) < seq) return false;
+    return true;
+}
+
+bool ignored_may_have(const struct ignored *ignored, const struct question_id *id, uint64_t seq, uint32_t index) {
+    const struct ignored_question *question = ignored_find(ignored, id);
+    const struct ignored_item item = {.seq = seq, .index = index};
+    if (question == NULL) return ignored_may_have_dropped(ignored, seq);
+    for (const struct ignored_item *named = question->newest; named < question->newest + question->named; named++)
+        if (!ignored_is_behind(named, &item)) return !ignored_is_behind(&item, named);
+    return question->count > question->named || ignored_may_have_dropped(ignored, seq);
+}
+
 uint32_t ignored_changed(struct ignored *ignored) {
     for (uint32_t i = 0; i < IGNORED_QUESTIONS / 64; i++) {
         if (ignored->changed[i] == 0) continue;

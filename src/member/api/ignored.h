@@ -49,6 +49,9 @@ const struct ignored_question *ignored_find(const struct ignored *ignored, const
 const struct ignored_item *ignored_at(const struct ignored *ignored, uint64_t seq, uint32_t index,
                                       struct question_id *ret_id);
 
+/* False only if the item at this position, which is about that question, has certainly not been added. */
+bool ignored_may_have(const struct ignored *ignored, const struct question_id *id, uint64_t seq, uint32_t index);
+
 /* Returns each changed question once, then IGNORED_QUESTIONS. */
 uint32_t ignored_changed(struct ignored *ignored);
 /* Its encoding, IGNORED_BYTES at most:

@@ -174,12 +174,12 @@ void dedup_forget_passing(struct dedup *dedup, uint64_t seq) {
     dedup_sift(&dedup->passing, dedup_pack_place((struct dedup_place){seq, 0}));
 }
 
-static size_t refused_slot(uint64_t place) {
-    return (size_t)(place * UINT64_C(0x9e3779b97f4a7c15) >> 40) % DEDUP_REFUSED_SLOTS;
+void dedup_refused(struct dedup *dedup, struct dedup_place place) {
+    refusals_add(&dedup->refused, dedup_pack_place(place));
 }
 
-void dedup_refused(struct dedup *dedup, struct dedup_place place) {
-    dedup->refused[refused_slot(dedup_pack_place(place))] = dedup_pack_place(place);
+bool dedup_may_have_forgotten(const struct dedup *dedup, struct dedup_place place) {
+    return dedup_pack_place(place) < dedup->refused.whole_from;
 }
 
 static const struct dedup_entry *dedup_look_up(const struct dedup *dedup, uint64_t key) {
@@ -190,7 +190,7 @@ static const struct dedup_entry *dedup_look_up(const struct dedup *dedup, uint64
         const struct dedup_entry *found = dedup_find_entry(tables[i], key);
         if (found != NULL && (entry == NULL || found->place > entry->place)) entry = found;
     }
-    if (entry == NULL || dedup->refused[refused_slot(entry->place)] == entry->place) return NULL;
+    if (entry == NULL || refusals_has(&dedup->refused, entry->place)) return NULL;
     return entry;
 }
 

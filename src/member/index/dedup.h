@@ -13,12 +13,12 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
+#include "index/refusals.h"
 #include "wire/hashed_item.h"
 
 /* 24 bytes each, in two half-full tables: at most 100 MB, allocated as they fill. */
 #define DEDUP_GENERATION (UINT32_C(1) << 20)
 #define DEDUP_BALLOTS    (UINT32_C(1) << 17)
-enum { DEDUP_REFUSED_SLOTS = 8192 };
 
 /* An item's position in this member's lane; above 0. */
 struct dedup_place {
@@ -54,8 +54,7 @@ struct dedup {
     uint64_t *journal; /* keys added since dedup_mark */
     size_t journal_count;
     size_t journal_capacity;
-    uint64_t
-        refused[DEDUP_REFUSED_SLOTS]; /* places whose items execution refused; a newer one may displace another */
+    struct refusals refused;
 };
 
 /* Tells, retractions, closings and proposals. */
@@ -75,6 +74,8 @@ void dedup_forget_before(struct dedup *dedup, uint64_t seq);
 void dedup_forget_passing(struct dedup *dedup, uint64_t seq);
 /* Execution refused the item at this position, so it counts as never submitted. */
 void dedup_refused(struct dedup *dedup, struct dedup_place place);
+/* Whether a refusal at this place may have been forgotten for want of room. */
+bool dedup_may_have_forgotten(const struct dedup *dedup, struct dedup_place place);
 /* `ret_place` is set unless the answer is DEDUP_UNKNOWN. */
 enum dedup_answer dedup_find(const struct dedup *dedup, const struct hashed_item *hashed,
                              struct dedup_place *ret_place);

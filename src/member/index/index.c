@@ -285,6 +285,7 @@ void index_on_event(struct index *index, const struct replica_event *event) {
 void index_on_executed(struct index *index, uint32_t member, uint64_t seq, const struct item *items, uint32_t count) {
     if (follow_hears(index, machine_height(index_machine(index))))
         mentions_note(&index->mentions, (struct store_lane_place){member, seq}, items, count);
+    if (member == index->self && index->heard_from == 0) index->heard_from = seq;
     if (index->is_started && member == index->self) recall_executed(index, seq, items, count);
 }
 

@@ -70,6 +70,7 @@ struct index {
     struct dedup dedup;
     struct recent recent;
     struct ignored ignored;
+    uint64_t heard_from; /* the first own batch that was executed or replayed since the start; 0: none yet */
     struct refused_list {
         struct refused_item {
             uint64_t seq;
@@ -157,7 +158,7 @@ bool index_lacks_past(struct index *index);
 void recall_start(struct index *index);
 /* An item was submitted. */
 void recall_submitted(struct index *index, const struct hashed_item *hashed, struct dedup_place place);
-/* As dedup_find. An older ballot is looked up in its case, and its place is given as the lane's last executed batch. */
+/* As dedup_find, but an item that execution may have refused is unknown. An older ballot is looked up in its case, and its place is given as the lane's last executed batch. */
 enum dedup_answer recall_find(struct index *index, const struct hashed_item *hashed, struct dedup_place *ret_place);
 /* These items of an own batch were executed. */
 void recall_executed(struct index *index, uint64_t seq, const struct item *items, uint32_t count);
@@ -172,6 +173,8 @@ void recall_free(struct index *index);
 /* remember.c: notes a refused item of this member, to be looked up after its block. */
 void remember_refused(struct index *index, const struct replica_event *event);
 void remember_executed(struct index *index, uint64_t height);
+/* Whether a report or retraction at this place may have been refused, although `dedup` does not say so. */
+bool remember_is_in_doubt(const struct index *index, const struct hashed_item *hashed, struct dedup_place place);
 /* Loads the notes stored before startup. */
 void remember_recall(struct index *index);
 void remember_free(struct index *index);

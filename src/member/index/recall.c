@@ -68,6 +68,7 @@ enum dedup_answer recall_find(struct index *index, const struct hashed_item *has
     enum dedup_answer answer = dedup_find(&index->dedup, hashed, ret_place);
     struct docket_ballot ballot;
     struct replica_lane lane;
+    if (answer != DEDUP_UNKNOWN && remember_is_in_doubt(index, hashed, *ret_place)) answer = DEDUP_UNKNOWN;
     if (hashed->item->kind != ITEM_TELL || !tell->is_value) return answer;
     if (recall_is_predecessors(index, tell)) return DEDUP_UNKNOWN;
     if (answer != DEDUP_UNKNOWN || !recall_ballot(index, &tell->question, &ballot)) return answer;

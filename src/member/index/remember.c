@@ -83,6 +83,18 @@ static void recall_note(void *context, uint32_t number, struct slice bytes) {
         dedup_refused(&index->dedup, (struct dedup_place){question->newest[i].seq, question->newest[i].index});
 }
 
+/* The state has a member's report for as long as a second one would be a duplicate. Beyond that, only the notes can vouch for it. */
+bool remember_is_in_doubt(const struct index *index, const struct hashed_item *hashed, struct dedup_place place) {
+    const struct question_id *id = mentions_question_of(hashed->item);
+    const bool was_heard = index->heard_from != 0 && place.seq >= index->heard_from;
+    struct replica_lane lane;
+    if (id == NULL || (was_heard && !dedup_may_have_forgotten(&index->dedup, place))) return false;
+    replica_lane(index_replica(index), index->self, &lane);
+    return place.seq <= lane.committed_seq &&
+           machine_check_hashed(index_machine(index), index->self, hashed) != STATUS_DUPLICATE_OBSERVATION &&
+           ignored_may_have(&index->ignored, id, place.seq, place.index);
+}
+
 void remember_recall(struct index *index) {
     if (index->source.each_note != NULL) index->source.each_note(index->source.context, recall_note, index);
 }

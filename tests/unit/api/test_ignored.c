@@ -131,12 +131,37 @@ static void damaged_by_chance_then_refused_or_in_bounds(void **state) {
     assert_int_equal(ignored_take(ignored, 1, writer_slice(&writer)), STATUS_DUPLICATE);
 }
 
+static bool ignored_test_may_have(const struct ignored *ignored, uint32_t question, uint64_t seq, uint32_t index) {
+    struct question_id id = id_of(question);
+    return ignored_may_have(ignored, &id, seq, index);
+}
+
+static void an_item_is_ruled_out_only_if_nothing_was_forgotten_around_it(void **state) {
+    struct ignored *ignored = *state;
+    for (uint32_t i = 1; i <= IGNORED_NAMED; i++) ignored_test_add(ignored, 0, 5, 2 * i, "o");
+    for (uint32_t i = 0; i < 20; i++)
+        assert_int_equal(ignored_test_may_have(ignored, 0, 5, i), i % 2 == 0 && i >= 2 && i <= 2 * IGNORED_NAMED);
+    ignored_test_add(ignored, 0, 6, 0, "o");
+    assert_true(ignored_test_may_have(ignored, 0, 5, 2) && ignored_test_may_have(ignored, 0, 5, 3));
+    assert_false(ignored_test_may_have(ignored, 0, 5, 5) || ignored_test_may_have(ignored, 1, 5, 2));
+    for (uint32_t question = 1; question <= IGNORED_QUESTIONS; question++)
+        ignored_test_add(ignored, question, 6 + question / 2, question, "o");
+    assert_null(ignored_test_find(ignored, 0));
+    assert_true(ignored_test_may_have(ignored, 0, 6, 0));
+    assert_false(ignored_test_may_have(ignored, 0, 7, 0));
+    ignored_test_add(ignored, 0, 9999, 0, "o");
+    assert_true(ignored_test_may_have(ignored, 0, 6, 0));
+    assert_false(ignored_test_may_have(ignored, 0, 9998, 0));
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(many_of_one_question_then_all_counted_and_the_newest_named,
                                         ignored_test_set_up, ignored_test_tear_down),
         cmocka_unit_test_setup_teardown(more_questions_than_places_then_the_oldest_gives_way, ignored_test_set_up,
                                         ignored_test_tear_down),
+        cmocka_unit_test_setup_teardown(an_item_is_ruled_out_only_if_nothing_was_forgotten_around_it,
+                                        ignored_test_set_up, ignored_test_tear_down),
         cmocka_unit_test_setup_teardown(written_and_read_then_the_same, ignored_test_set_up, ignored_test_tear_down),
         cmocka_unit_test_setup_teardown(damaged_by_chance_then_refused_or_in_bounds, ignored_test_set_up,
                                         ignored_test_tear_down),

@@ -81,6 +81,30 @@ static void refused_when_executed_then_as_if_not_said(void **state) {
     free(dedup);
 }
 
+/* Every third item counts. Those of the first batch are told last, as after a start. */
+static void many_refused_then_each_is_known_or_said_to_be_forgotten(void **state) {
+    (void)state;
+    enum { BATCHES = 40, EACH = 900 };
+    struct dedup *dedup = calloc(1, sizeof *dedup);
+    struct dedup_place place;
+    char name[16];
+    for (uint32_t i = EACH; i < (BATCHES + 1) * EACH; i++) {
+        place = (struct dedup_place){i / EACH % BATCHES + 1, i % EACH};
+        (void)snprintf(name, sizeof name, "%" PRIu32, i % (BATCHES * EACH));
+        dedup_test_add(dedup, ITEM_TELL, name, 1, place.seq, place.index);
+        if (i % 3 != 0) dedup_refused(dedup, place);
+    }
+    for (uint32_t i = 0; i < BATCHES * EACH; i++) {
+        (void)snprintf(name, sizeof name, "%" PRIu32, i);
+        const bool is_same = dedup_test_find(dedup, ITEM_TELL, name, 1, &place) == DEDUP_SAME;
+        const bool is_old = dedup_may_have_forgotten(dedup, (struct dedup_place){i / EACH + 1, i % EACH});
+        assert_true(i % 3 == 0 ? is_same : !is_same || is_old);
+        assert_false(is_old && i >= BATCHES * EACH - 3 * REFUSALS_RUNS_MAX / 2);
+    }
+    dedup_free(dedup);
+    free(dedup);
+}
+
 /* Random additions and rewinds beside a list that is searched from its end. */
 enum { NAMES = 512, ROUNDS = 400 };
 static void random_additions_and_rewinds_then_as_a_list_has_it(void **state) {
@@ -194,6 +218,7 @@ int main(void) {
         cmocka_unit_test(said_once_then_known_by_its_words),
         cmocka_unit_test(passing_item_is_known_until_it_is_executed),
         cmocka_unit_test(refused_when_executed_then_as_if_not_said),
+        cmocka_unit_test(many_refused_then_each_is_known_or_said_to_be_forgotten),
         cmocka_unit_test(history_pruned_then_its_items_and_their_memory_go),
         cmocka_unit_test(random_additions_and_rewinds_then_as_a_list_has_it),
     };
