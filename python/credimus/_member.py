@@ -295,7 +295,8 @@ class Member:
     def report_certificate(self, question: str, author: int | Said, observation: str | None = None) -> bytes:
         """The proof of one report, to store or to pass to `verify_report`.
 
-        Name the report by an item of `evidence`, or by its author's place and its observation, which gives the newest.
+        Name the report by an item of `evidence`, or by its author's place and its observation. Of several such
+        reports that gives the first, or in a standing question the newest.
         """
         query: Fields = {"author": author, "observation": observation}
         if isinstance(author, Said):

@@ -8,7 +8,7 @@ from typing import Any
 from aged import aged_cluster
 from cluster import ENGINE, Cluster, Member, Refused
 from growth import INTERVAL, same_root, until_height
-from roster import handed_over, in_epoch, log_of, rotate
+from roster import handed_over, in_epoch, log_of, next_key, propose, rotate, settled
 
 ODD = "heat & <b>100%</b> \u00e4+?"
 CONTENT = '{"celsius": 91}'
@@ -95,6 +95,31 @@ def mistakes_are_named(cluster: Cluster, question: str, other: str, seq: int) ->
     assert not Path(start[-1]).exists()
 
 
+def content_comes_through_a_pipe(cluster: Cluster, question: str) -> None:
+    member, piped = cluster.members[0], ("--content", "/dev/stdin")
+    told = "tell", member.directory, question, "--observation", "piped", "--llr", "1", "--ack", "final", *piped
+    cluster.run(*told, text=CONTENT)
+    check = "verify", saved(member, question, "m0", "piped"), "--genesis", cluster.genesis, "--report", *piped
+    assert "which your file has" in cluster.run(*check, text=CONTENT)
+    for other in "", CONTENT + "\n", CONTENT * 100_000:
+        assert "content is not" in cluster.run(*check, text=other, expect=3)
+
+
+def a_pending_report_does_not_hide_a_logged_one(cluster: Cluster, question: str) -> None:
+    author, away = cluster.members[1], cluster.members[2:]
+    for member in away:
+        member.kill(signal.SIGTERM)
+    author.tell_lines([{"question": question, "observation": name, "llr": "-0.25"} for name in ("flow", "pending")])
+    cluster.wait_until(lambda: refusal(author, question, "author=1&observation=pending")[0] == "NOT_FINAL", "a batch")
+    logged = verified(cluster, saved(author, question, "m1", "flow"))
+    for member in away:
+        member.start()
+    cluster.await_links(cluster.members)
+    author.tell_lines([{"question": question, "observation": "after", "llr": "1"}], "final")
+    cluster.settle()
+    assert verified(cluster, saved(author, question, "m1", "flow"))["log_index"] > logged["log_index"]
+
+
 def erasing_the_content_leaves_the_proof(cluster: Cluster, question: str) -> None:
     member, content = cluster.members[3], Path(cluster.directory, "reading.json")
     content.write_text(CONTENT)
@@ -162,6 +187,28 @@ def older_rules_have_proofs_too() -> None:
         assert verified(cluster, saved(cluster.members[0], question, "m0", "heat"))["loglik"] == ["2"]
 
 
+def a_second_report_does_not_hide_the_first() -> None:
+    """A place changes hands, which is how honest members come to log one observation twice."""
+    with Cluster(5) as cluster:
+        *others, last = cluster.members
+        question = ask(last, "Is the pump worn?")
+        tell = {"question": question, "observation": "heat"}
+        last.tell_lines([tell | {"llr": "2"}], "final")
+        fresh = next_key(cluster, last)
+        propose(cluster, others, 0, change="remove", member="m4")
+        handed_over(cluster, others, 1)
+        assert verified(cluster, saved(others[0], question, "m4", "heat"))["loglik"] == ["2"]
+        propose(cluster, others, 1, change="add", place=4, name="newcomer", key=fresh)
+        in_epoch(cluster, cluster.members, 2)
+        cluster.wait_until(lambda: last.tell_lines([tell | {"llr": "3"}], "final"), "it reports")
+        seq = last.tell_lines([tell | {"llr": "3"}], "final")["seq"]
+        settled(cluster, cluster.members)
+        assert verified(cluster, saved(others[0], question, "m4", "heat"))["loglik"] == ["2"]
+        named = "--report", "newcomer", "--observation", "heat", "-o", str(Path(cluster.directory, "none.cert"))
+        assert "is by m4" in cluster.run("certificate", last.directory, question, *named, expect=1)
+        assert verified(cluster, saved(last, question, "newcomer", "heat", "--seq", str(seq)))["loglik"] == ["3"]
+
+
 def main() -> None:
     with aged_cluster() as cluster:
         first, second, _, last = cluster.members
@@ -177,13 +224,16 @@ def main() -> None:
         each_link_proves_its_row(cluster, question)
         the_newest_is_the_default(cluster, question, seq)
         mistakes_are_named(cluster, question, other, seq)
+        content_comes_through_a_pipe(cluster, other)
         erasing_the_content_leaves_the_proof(cluster, question)
         if ENGINE == "native":
+            a_pending_report_does_not_hide_a_logged_one(cluster, question)
             retired_keys_stay_the_authors(cluster, question)
             cluster.damages = True
             only_history_has_old_reports(cluster, question, other)
     if ENGINE == "native":
         older_rules_have_proofs_too()
+        a_second_report_does_not_hide_the_first()
 
 
 main()

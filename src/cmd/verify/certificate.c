@@ -47,7 +47,9 @@ static const struct option_spec options[] = {
     {"spot-check", "N|last", "in a jury with checkers: the table of this spot check, or of the last final one", 0},
     {"report", "MEMBER", "prove one report on the question instead, by this member's name or place", 0},
     {"observation", "NAME", "with --report: the observation that it is about", 0},
-    {"seq", "N", "with --report: the one in this batch of its author (default: the newest)", 0},
+    {"seq", "N",
+     "with --report: the one in this batch of its author (default: the first, or in a standing question the newest)",
+     0},
     {0},
 };
 

@@ -65,7 +65,7 @@ static int logged_fetch_check(struct logged_fetching *fetching, struct slice fil
         (!fetching->is_named || strcmp(report->author, wanted->author) == 0))
         return COMMAND_DONE;
     return command_refuse(fetching->invocation, status_name(STATUS_UNKNOWN_OBSERVATION),
-                          "the newest such report from the place of %s is by %s; --seq names an earlier batch",
+                          "the report that was found at the place of %s is by %s; --seq names another batch",
                           screen_name(wanted->author), screen_name(report->author));
 }
 

@@ -8,7 +8,7 @@ struct logged_wanted {
     const char *question;    /* its id */
     const char *author;      /* a name, or the number of a place */
     const char *observation; /* valid */
-    uint64_t seq;            /* 0: the newest batch that has it */
+    uint64_t seq;            /* 0: the member chooses */
 };
 
 /* Returns the exit status. */

@@ -1,7 +1,10 @@
 /* Finds a report in its author's lane, and has the backend prove it (http/report_proofs.h).
  *
  * The index knows the batches that mention a question, but not their observations, which would slow every write. So those batches are
- * sifted for the report's bytes, and only one that has them is read. */
+ * sifted for the report's bytes, and only one that has them is read.
+ *
+ * An author can send an observation again, and must not hide behind that. So the search takes the first report, unless later ones
+ * replace it, and it never waits for a pending one in place of one that is logged. */
 #include "http/report_proofs.h"
 
 #include <inttypes.h>
@@ -57,6 +60,12 @@ static bool report_proofs_is_asked(const struct request *request, const struct i
            (request->observation == NULL || slice_equal(item->tell.observation, slice_of_text(request->observation)));
 }
 
+/* Whether nothing in this batch, or after it, would be taken instead of what was found. */
+static bool report_proofs_is_settled(const struct report_search *search, uint64_t seq) {
+    const bool is_logged = search->found.seq <= search->executed;
+    return search->found.seq > 0 && (!search->wants_newest || (is_logged && seq > search->executed));
+}
+
 static void report_proofs_read(struct request *request, uint64_t seq) {
     struct report_search *search = &request->report;
     struct replica_batch batch;
@@ -68,7 +77,8 @@ static void report_proofs_read(struct request *request, uint64_t seq) {
         index_read_batch(http_index(request->http), search->asked.member, seq, &batch, &header);
     search->is_damaged |= status != STATUS_OK && status != STATUS_NOT_FOUND;
     if (status != STATUS_OK || items_open(batch.body, header.count, &cursor) != STATUS_OK) return;
-    for (uint32_t index = 0; items_next_checked(&cursor, &item, &bytes); index++)
+    for (uint32_t index = 0; !report_proofs_is_settled(search, seq) && items_next_checked(&cursor, &item, &bytes);
+         index++)
         if (report_proofs_is_asked(request, &item, index))
             search->found = (struct http_report){search->asked.member, seq, index};
 }
@@ -101,18 +111,31 @@ static bool report_proofs_portion(struct request *request) {
     struct report_search *search = &request->report;
     struct index *index = http_index(request->http);
     const uint64_t until_ns = uv_hrtime() + REPORT_PROOFS_PORTION_NS;
-    int64_t number;
+    int64_t number = 0; /* not used while the index is rebuilt */
     if (search->asked.seq > 0) {
         report_proofs_read(request, search->asked.seq);
         return true;
     }
     if (follow_is_whole(index) && !follow_reach(index, request->asked_height, CATALOG_BY_NUMBER)) return false;
-    if (!index_look_number(index, &request->id, &number)) return true;
-    while ((search->seen = report_proofs_next(request, number)) != 0) {
+    if (follow_is_whole(index) && !index_look_number(index, &request->id, &number)) return true;
+    while ((search->seen = report_proofs_next(request, number)) != 0 &&
+           !report_proofs_is_settled(search, search->seen)) {
         if (report_proofs_sift(request)) report_proofs_read(request, search->seen);
         if (uv_hrtime() >= until_ns) return false;
     }
     return true;
+}
+
+/* If the lane has forked or begun again, another batch may have been executed in place of the pending one that was read. */
+static void report_proofs_confirm(struct request *request) {
+    struct report_search *search = &request->report;
+    const uint64_t seq = search->found.seq;
+    struct replica_lane lane;
+    replica_lane(http_replica(request->http), search->asked.member, &lane);
+    if (seq <= search->executed || seq > lane.committed_seq) return;
+    search->executed = lane.committed_seq;
+    search->found.seq = 0;
+    report_proofs_read(request, seq);
 }
 
 /* The answer. */
@@ -153,6 +176,8 @@ static bool report_proofs_begin(struct request *request) {
     if (request->is_answered || (search->asked.seq == 0 && !questions_find(request, &question))) return false;
     replica_lane(http_replica(request->http), search->asked.member, &lane);
     search->executed = lane.committed_seq;
+    search->wants_newest = index_look(index, &request->id, &question) && question.belief.about.lifetime_us > 0 &&
+                           !record_belief_is_round(&question.belief);
     request->asked_height = machine_height(http_machine(request->http));
     request->has_asked = true;
     return true;
@@ -185,6 +210,7 @@ void report_proofs_handle(struct request *request) {
         portions_forget(request);
         waiting_renew(request, HTTP_READ_WAIT_MS);
     }
+    report_proofs_confirm(request);
     if (search->is_damaged)
         answer_sentence(request, STATUS_UNAVAILABLE,
                         "this evidence is being fetched from other members; try again in a moment");

@@ -12,7 +12,8 @@ struct report_search {
     struct http_report asked; /* seq 0: any batch */
     uint64_t executed;        /* the lane's last executed batch when the search began; the index has those up to it */
     uint64_t seen;            /* the last batch that was looked at */
-    struct http_report found; /* the newest so far; seq 0: none */
+    struct http_report found; /* so far; seq 0: none */
+    bool wants_newest;        /* the question is a standing one, in which a report replaces the one before */
     bool is_over;
     bool is_damaged; /* a batch that may have it is being fetched again */
 };
