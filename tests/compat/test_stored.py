@@ -65,6 +65,19 @@ def check_receipts(cluster: Stored, seq: int) -> None:
         assert get(f"/v1/receipts/batches/3/{batch}/header") == get(f"/v1/receipts/batches/3/{batch}/entry")
 
 
+def check_reports(cluster: Stored, question: str) -> None:
+    """A report that the released version has logged gets its proof, by its place and by its name."""
+    member, path = cluster.members[0], os.path.join(cluster.directory, "report.cert")
+    row = next(row for row in member.get(f"/v1/questions/{question}/evidence")["evidence"] if "proof" in row)
+    assert not row["observation"].startswith("by-the-"), row
+    pathlib.Path(path).write_bytes(member.get(row["proof"]))
+    check = "verify", path, "--genesis", cluster.genesis, "--report", "--question", question, "--author", row["name"]
+    named = "--observation", row["observation"]
+    cluster.run(*check, *named)
+    cluster.run("certificate", member.directory, question, "--report", row["name"], *named, "-o", path)
+    cluster.run(*check, *named)
+
+
 def says_the_same(cluster: Stored, member: Member) -> None:
     cluster.wait_until(lambda: cluster.answers(member), "it answers")
     shown, before = cluster.json("show.json"), cluster.json("status.json")
@@ -144,6 +157,7 @@ def main() -> None:
         assert log_of(first).count(OLD_RULES) == 2, "only the two starts under the old rules warn"
         told = first.post("/v1/evidence?ack=final", {"question": question, "observation": "last", "llr": "0.25"})
         check_receipts(cluster, told["seq"])
+        check_reports(cluster, question)
         for member in cluster.members:
             assert "proof of misbehaviour" not in log_of(member), f"m{member.number} accuses somebody"
             member.kill(signal.SIGTERM)
