@@ -2,6 +2,7 @@
 import { button, download, hint, html, theirs } from './dom.js';
 import { batchNumber, figure, sentence, timeOf } from './format.js';
 import { want } from './group.js';
+import { sha256 } from './trie.js';
 import { fetchAndCheck, signedCheck, trust } from './trust.js';
 import { toHex } from './verify.js';
 
@@ -11,8 +12,10 @@ import { toHex } from './verify.js';
 
 export const PROVEN_LIMIT = 'This shows that the report was sent and logged. It does not show that it is true, or that it counted.';
 
+const REACHES = [null, 'and-below', 'only-below']; // as the API calls them
+
 /** @param {bigint} quanta */
-const natsOf = (quanta) => Number(quanta) / 1e9;
+const natsOf = (quanta) => Number(`${quanta}e-9`);
 
 /** @param {{said: bigint | bigint[]}} report @returns {Record<string, Child>} */
 function valuesOf({ said }) {
@@ -32,10 +35,12 @@ export const provenFacts = (report) => ({
 
 /** Whether the row shows what was signed. A ballot or a number is shown in the question's terms, which the proof lacks.
  *  @type {(shown: Report, report: any) => boolean} */
-function isAsShown({ member, observation, llr, loglik }, report) {
+function isAsShown({ member, observation, llr, loglik, reach, until_us: untilUs }, report) {
   const logs = loglik ?? (llr === null ? [] : [llr]);
   const signed = Array.isArray(report.said) ? report.said.map(natsOf) : [];
-  return member === report.author && observation === report.observation && logs.join() === signed.join();
+  const marks = report.marks ?? { reach: 0n, untilUs: 0n };
+  return member === report.author && observation === report.observation && logs.join() === signed.join() &&
+    reach === REACHES[Number(marks.reach)] && (untilUs ?? 0) === Number(marks.untilUs);
 }
 
 /** The proofs that were asked for. A result is kept only for the row and the trust settings that it was made with. */
@@ -43,11 +48,13 @@ export class Proofs {
   /** @type {Map<string, Check>} */
   #checks = new Map();
 
-  /** @type {(key: string, question: string, shown: Report) => Promise<void>} */
-  async #check(key, question, shown) {
+  /** @type {(key: string, question: string, shown: Report, content?: Uint8Array) => Promise<void>} */
+  async #check(key, question, shown, content) {
+    const hash = content && toHex(await sha256(content));
     /** @type {(result: any) => Check} */
     const conclude = (result) => {
-      if (!isAsShown(shown, result.report)) return { state: 'bad', says: 'What this member shows differs from what was signed.' };
+      const hasContent = !hash || hash === toHex(result.report.content ?? new Uint8Array());
+      if (!hasContent || !isAsShown(shown, result.report)) return { state: 'bad', says: 'What this member shows differs from what was signed.' };
       return { ...signedCheck(result, 'its batch into the log'), result };
     };
     this.#checks.set(key, { state: 'wait', says: 'Checking the proof…' });
@@ -57,12 +64,12 @@ export class Proofs {
     want('redraw');
   }
 
-  /** @type {(question: string, shown: Report) => Child} */
-  of(question, shown) {
+  /** `content` is what the row shows of it, if anything. @type {(question: string, shown: Report, content?: Uint8Array) => Child} */
+  of(question, shown, content) {
     if (!shown.proof || !shown.executed) return null;
-    const key = JSON.stringify([shown, trust.generation]);
+    const key = JSON.stringify([shown, Boolean(content), trust.generation]);
     const { state = 'none', says, bytes, result } = this.#checks.get(key) ?? {};
-    if (state === 'none') return hint(says && `${says} `, button('Check its proof', () => this.#check(key, question, shown), { class: 'link' }));
+    if (state === 'none') return hint(says && `${says} `, button('Check its proof', () => this.#check(key, question, shown, content), { class: 'link' }));
     if (!result) return html('p', { class: state === 'bad' ? 'notice bad' : 'hint', role: state === 'bad' ? 'alert' : null }, says);
     return hint(`✓ Signed by `, theirs(result.report.name), `. ${says} `, !Array.isArray(result.report.said) && `The signed value is ${result.report.said}. `,
       button('Download the proof', () => download('report.cert', bytes), { class: 'link' }));

@@ -91,6 +91,11 @@ class Contents {
     want('redraw');
   }
 
+  /** @param {Report} report */
+  bytesOf({ attachment }) {
+    return attachment?.state === 'kept' ? this.#fetched.get(attachment.url)?.bytes : undefined;
+  }
+
   /** @type {(report: Report, isWanted: boolean) => import('./dom.js').Child} */
   of({ attachment }, isWanted) {
     if (!attachment) return null;
@@ -211,7 +216,8 @@ export class Reports {
       const caveat = caveatOf(report);
       return [theirs(nameOf(report)), [claimOf(question, report, !question.list), REACHES[report.reach],
         report.until_us && `, until ${timeOf(report.until_us / 1000)}`, caveat && [' ', html('span', { class: 'chip warn' }, caveat)]],
-        [theirs(report.observation), this.#contents.of(report, row < ROWS_FIRST), this.#proofs.of(question.question, report)],
+        [theirs(report.observation), this.#contents.of(report, row < ROWS_FIRST),
+          this.#proofs.of(question.question, report, this.#contents.bytesOf(report))],
         [html('span', { class: 'when' }, timeOf(report.wall_us / 1000)),
           mayRetract(question, report, caveat) && html('p', {}, button('Retract', () => this.#retract(question, report)))]];
     }));

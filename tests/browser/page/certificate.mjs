@@ -126,11 +126,27 @@ pageTest('a report has a proof, which a row that differs from it fails', async (
   await drop(page, 'report.cert', await (await fetchPatiently(world.url + proof)).text());
   await see(page, '#claim', /ProvesOne member’s report, which is no verdict.*sent and logged/);
   await shot(page, 'received-report');
-  await edit(page, `questions/${world.asked.decided}/evidence*`, ({ evidence }) => evidence.forEach((one) => Object.assign(one, { llr: 9, loglik: null })));
-  await load(page, linkTo('decided'));
-  await page.reload();
-  await press(page, 'Check its proof');
-  await see(page, '#reports .notice.bad', 'differs from what was signed');
+  let lie;
+  await edit(page, `questions/${world.asked.decided}/evidence*`, ({ evidence }) => evidence.forEach((one) => Object.assign(one, lie)));
+  for (lie of [{ llr: 9, loglik: null }, { reach: 'and-below' }, { until_us: 1e15 }]) {
+    await load(page, linkTo('decided'));
+    await page.reload();
+    await press(page, 'Check its proof');
+    await see(page, '#reports .notice.bad', 'differs from what was signed');
+  }
+});
+
+pageTest('the proof of a report covers the content that its row shows', async (page) => {
+  const { question } = await api('questions?ack=final', { title: 'Is the content signed?', mode: 'pool', hypotheses: ['yes', 'no'] });
+  await api('evidence?ack=final', { question, observation: 'reading', llr: '1', content: 'as signed' });
+  for (const [content, outcome] of [['as signed', /✓ Signed by/], ['forged', /differs from what was signed/]]) {
+    await page.route('**/v1/contents/*', (route) => route.fulfill({ body: content }));
+    await load(page, linkTo('decided').replace(world.asked.decided, question));
+    await page.reload();
+    await see(page, '#reports pre', content);
+    await press(page, 'Check its proof');
+    await see(page, '#reports', outcome);
+  }
 });
 
 pageTest('a certificate that is dropped on the page is checked, and says what it proves', async (page) => {
