@@ -27,6 +27,8 @@ function valuesOf({ said }) {
 export const provenFacts = (report) => ({
   Proves: 'One member’s report, which is no verdict', Author: theirs(report.name), Question: html('code', {}, report.question),
   Observation: theirs(report.observation), Topic: report.about?.topic, Subject: report.about && theirs(report.about.subject), ...valuesOf(report),
+  Reach: report.marks && ['The subject itself', 'With the names below', 'Only the names below'][Number(report.marks.reach)],
+  Until: report.marks?.untilUs > 0n ? timeOf(Number(report.marks.untilUs) / 1000) : null,
   'Hash of its content': report.content && html('code', {}, toHex(report.content)),
   'Signed clock': `Its batch ${batchNumber(Number(report.seq))} of ${timeOf(Number(report.wallUs) / 1000)}${report.deps.map(({ member, seq }, i) =>
     `, ${i === 0 ? 'after batch ' : ''}${batchNumber(Number(seq))} of place ${member}`).join('')}`,

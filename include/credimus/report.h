@@ -48,6 +48,9 @@ struct credimus_logged {
     uint32_t has_content;
     uint8_t content[CREDIMUS_HASH_SIZE]; /* compare it with credimus_hash */
     uint64_t observed_us;                /* since the Unix epoch; 0: not said */
+    uint64_t until_us;                   /* in a list, when it ends; 0: with the list's lifetime */
+    uint32_t reach;   /* in a list: 0, the subject itself; 1, it and the names below it; 2, only those */
+    uint32_t by_hand; /* in a list: an operator has objected or insisted singly */
 
     /* The author's signed vector clock. It has seen each batch in `deps`, but a liar can leave some out, so order reports by the log. */
     uint64_t seq;                     /* of the batch, in the author's lane */

@@ -447,8 +447,8 @@ class Logged(Structure):
         ("name", c_char * 65), ("key", c_uint8 * 32), ("question", c_uint8 * 16), ("observation", c_char * 129),
         ("topic", c_char * 33), ("subject", c_char * 401), ("loglik", c_int64 * HYPOTHESES_MAX),
         ("loglik_count", c_uint32), ("value", c_int64), ("odds", c_uint32), ("has_content", c_uint32),
-        ("content", c_uint8 * 32),
-        *((name, c_uint64) for name in ("observed_us", "seq", "claimed_us")),
+        ("content", c_uint8 * 32), ("observed_us", c_uint64), ("until_us", c_uint64), ("reach", c_uint32),
+        ("by_hand", c_uint32), ("seq", c_uint64), ("claimed_us", c_uint64),
         ("hash", c_uint8 * 32), ("prev", c_uint8 * 32), ("deps_count", c_uint32), ("deps", Tip * MEMBERS_MAX),
     ]  # fmt: skip
 

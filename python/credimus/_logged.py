@@ -2,12 +2,14 @@
 
 import hashlib
 from decimal import Decimal
+from typing import get_args
 
 from msgspec import Struct
 
 from . import _library
 from ._connection import FilePath
 from ._errors import InvalidCertificate, NotChecked, UnexpectedVerdict
+from ._evidence import Reach
 from ._library import library
 from ._trust import Trust, _scratch, _trust_of
 from ._verify import _certificate
@@ -58,6 +60,9 @@ class LoggedReport(Struct, frozen=True):
         value: A number in units of its last decimal, or a ballot.
         odds: Those of a ballot in a calibrated jury.
         content: The SHA-256 of what backs it up.
+        reach: In a list, whether it is also, or only, about the names below its subject.
+        until_us: In a list, when it ends, if that is before the list's lifetime.
+        by_hand: In a list, an operator has objected or insisted singly.
         log_index: The place of its batch in the log. This and `item_index` give the order that the group has signed.
         height: That of the signed checkpoint, which may be long after the report.
     """
@@ -74,6 +79,9 @@ class LoggedReport(Struct, frozen=True):
     odds: int | None
     content: str | None
     observed_us: int | None
+    reach: Reach
+    until_us: int | None
+    by_hand: bool
     clock: Clock
     log_index: int
     item_index: int
@@ -146,6 +154,9 @@ def _report_of(logged: _library.Logged) -> LoggedReport:
         odds=logged.odds or None,
         content=bytes(logged.content).hex() if logged.has_content else None,
         observed_us=logged.observed_us or None,
+        reach=get_args(Reach)[logged.reach],
+        until_us=logged.until_us or None,
+        by_hand=bool(logged.by_hand),
         clock=Clock(logged.seq, logged.claimed_us, bytes(logged.hash).hex(), bytes(logged.prev).hex(), deps),
         log_index=logged.log_index,
         item_index=logged.item_index,

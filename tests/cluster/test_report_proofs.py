@@ -85,6 +85,7 @@ def mistakes_are_named(cluster: Cluster, question: str, other: str, seq: int) ->
     assert refusal(member, "0" * 32, "author=1&observation=flow")[0] == "UNKNOWN_QUESTION"
     assert verified(cluster, saved(member, other, "m1", "filler 599"))["item_index"] == 600
     start = "certificate", member.directory, question, "-o", str(Path(cluster.directory, "none.cert"))
+    assert "at place 2" in cluster.run(*start, "--report", "m2", "--observation", "flow", expect=1)
     assert "no member" in cluster.run(*start, "--report", "m9", "--observation", "flow", expect=1)
     for options in (
         ["--report", "m1"],
@@ -103,6 +104,15 @@ def content_comes_through_a_pipe(cluster: Cluster, question: str) -> None:
     assert "which your file has" in cluster.run(*check, text=CONTENT)
     for other in "", CONTENT + "\n", CONTENT * 100_000:
         assert "content is not" in cluster.run(*check, text=other, expect=3)
+
+
+def a_list_report_shows_its_reach_and_end(cluster: Cluster) -> None:
+    member, about = cluster.members[0], {"topic": "threats", "subject": "a.example", "observation": "feed"}
+    member.tell_lines([about | {"llr": "1", "reach": "only-below", "for": 3600}], "final")
+    path = saved(member, "a.example", "m0", "feed")
+    said = verified(cluster, path)
+    assert said["reach"] == "only-below" and said["until_us"] > said["clock"]["wall_us"], said
+    assert "only the names below\n  until 2" in cluster.run("verify", path, "--genesis", cluster.genesis, "--report")
 
 
 def a_pending_report_does_not_hide_a_logged_one(cluster: Cluster, question: str) -> None:
@@ -225,6 +235,7 @@ def main() -> None:
         the_newest_is_the_default(cluster, question, seq)
         mistakes_are_named(cluster, question, other, seq)
         content_comes_through_a_pipe(cluster, other)
+        a_list_report_shows_its_reach_and_end(cluster)
         erasing_the_content_leaves_the_proof(cluster, question)
         if ENGINE == "native":
             a_pending_report_does_not_hide_a_logged_one(cluster, question)

@@ -55,7 +55,7 @@ class Reports(unittest.TestCase):
                     self.assertEqual(verify_report(*files, roster=roster, **pins).name, case["name"])
 
     def test_a_report_has_what_was_signed_and_is_no_verdict(self) -> None:
-        heat, flow, level, vote = (case["file"].encode() for case in CLAIMS["reports"][:4])
+        heat, flow, level, vote, ban = (case["file"].encode() for case in CLAIMS["reports"][:5])
         report = verify_report(heat, GENESIS, author="east", content=b"a reading")
         self.assertEqual((report.loglik, report.value, report.observed_us, report.clock.seq), ((7,), None, 5, 2))
         self.assertEqual([(dep.member, dep.seq) for dep in report.clock.deps], [(0, 9), (2, 2**32 + 4)])
@@ -63,6 +63,8 @@ class Reports(unittest.TestCase):
         self.assertEqual(verify_report(level, GENESIS).value, -215)
         ballot = verify_report(vote, GENESIS)
         self.assertEqual((ballot.topic, ballot.subject, ballot.odds, ballot.item_index), ("fraud", "case 7", 40, 4))
+        marks = [(one.reach, one.until_us, one.by_hand) for one in (report, verify_report(ban, GENESIS))]
+        self.assertEqual(marks, [("itself", None, False), ("and-below", None, True)])
         for pins in {"author": "west"}, {"author": ""}, {"content": b""}, {"question": ""}, {"observation": ""}:
             self.assertRaises(UnexpectedVerdict, verify_report, heat, GENESIS, **pins)
         self.assertRaises(UnexpectedVerdict, verify, heat, GENESIS)

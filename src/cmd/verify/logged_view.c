@@ -85,6 +85,10 @@ static void logged_view_print_json(const struct verify_result *result, bool has_
                         tell->observed_us > 0 ? json_integer(logged_view_whole(tell->observed_us)) : json_null(),
                         "clock", logged_view_clock(report), "log_index", logged_view_whole(report->log_index),
                         "item_index", (int)report->item_index)));
+    MUST(json_object_update_new(
+        json, json_pack("{s:s, s:o, s:b}", "reach", reach_names[tell->marks.reach], "until_us",
+                        tell->marks.until_us > 0 ? json_integer((json_int_t)tell->marks.until_us) : json_null(),
+                        "by_hand", tell->marks.is_by_hand)));
     signers_add(json, result);
     command_print_json(json, 0);
 }
@@ -109,12 +113,15 @@ static void logged_view_print_values(const struct item_tell *tell) {
 }
 
 static void logged_view_print_said(const struct item_tell *tell, bool has_compared) {
+    static const char *const reaches[REACHES] = {"", ", with the names below", ", only the names below"};
     char text[SUBJECT_BYTES_MAX + 1], hex[2 * HASH_BYTES + 1], time[RFC3339_BYTES];
     (void)printf("  observation %s\n", shown_text(tell->observation, text, sizeof text));
     if (tell->subject.topic.bytes > 0) {
         (void)printf("  topic %s", shown_text(tell->subject.topic, text, sizeof text));
-        (void)printf(", about %s\n", shown_text(tell->subject.text, text, sizeof text));
+        (void)printf(", about %s%s\n", shown_text(tell->subject.text, text, sizeof text), reaches[tell->marks.reach]);
     }
+    if (tell->marks.until_us > 0) (void)printf("  until %s\n", logged_view_time(tell->marks.until_us, time));
+    if (tell->marks.is_by_hand) (void)puts("  entered by hand");
     logged_view_print_values(tell);
     if (tell->observed_us > 0)
         (void)printf("  observed at %s, by the author's word\n", logged_view_time(tell->observed_us, time));

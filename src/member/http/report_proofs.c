@@ -152,6 +152,9 @@ static void report_proofs_answer_absent(struct request *request, enum status oth
                           " and has no such report; an earlier one was pruned or precedes its snapshot. "
                           "Ask a member without \"retain\" that founded the group, or joined with --history",
                           kept.from);
+    else if (otherwise == STATUS_UNKNOWN_OBSERVATION)
+        (void)refusal_say(&refusal, otherwise, "no such report from the member at place %" PRIu32 " is known here",
+                          request->report.asked.member);
     else
         (void)refusal_of(&refusal, otherwise, NULL);
     answer_refusal(request, &refusal);

@@ -7,6 +7,7 @@
 
 _Static_assert(CREDIMUS_OBSERVATION_SIZE == OBSERVATION_BYTES_MAX + 1, "any observation fits");
 _Static_assert(CREDIMUS_MEMBERS_MAX == MEMBERS_MAX, "any clock fits");
+_Static_assert(REACH_AND_BELOW == 1 && REACH_ONLY_BELOW == 2, "as the header numbers them");
 _Static_assert(CREDIMUS_SCRATCH_SIZE >= PROOF_BYTES_MAX, "any proof of misbehaviour fits");
 
 /* `to` has zeros, and room for the text. */
@@ -28,6 +29,9 @@ static void report_fill_tell(struct credimus_logged *logged, const struct item_t
     logged->has_content = tell->has_content;
     if (tell->has_content) memcpy(logged->content, tell->content.bytes, HASH_BYTES);
     logged->observed_us = tell->observed_us;
+    logged->until_us = tell->marks.until_us;
+    logged->reach = (uint32_t)tell->marks.reach;
+    logged->by_hand = tell->marks.is_by_hand;
 }
 
 static void report_fill_clock(struct credimus_logged *logged, const struct logged_report *report) {
