@@ -182,6 +182,19 @@ pageTest('the shortest ask has a promise, and the older modes are among the opti
   assert.equal(undone.mode, 'median');
 });
 
+pageTest('the members page counts opposed verdicts, and shows the weights that follow apart from those of panels', async (page) => {
+  await load(page, '#/members');
+  await see(page, '#dissent tbody tr', /m0100%0100%\d of m1’s last \d/);
+  await see(page, '#members', 'Default questions have their own.');
+  await edit(page, 'members*', ({ members }) => {
+    Object.assign(members[0].dissent, { opposed: [0, 12, 3, 2, 1, 1, 0], here: { strikes: 12, weight: 0, alarmed: true } });
+  });
+  await page.reload();
+  await see(page, '#dissent tbody tr', /m0 Keeps opposing here100%00%12 of m1’s.*3 of m2’s.*And at 1 more asker/);
+  await see(page, '#dissent', 'no proof of lying');
+  await shot(page, 'dissent');
+});
+
 pageTest('a member that is alone reports, retracts and decides from the page', async (page) => {
   const { question } = await api('questions', { title: 'Is it warm?', hypotheses: ['warm', 'cold'] }, world.alone);
   const report = async (observation, answer, strength) => {
@@ -202,17 +215,4 @@ pageTest('a member that is alone reports, retracts and decides from the page', a
   await report('at noon', 'warm', '1000');
   await see(page, '#certificate', 'At most 1 question in 99 gets a wrong verdict, if no member lies.');
   await seeTexts(page, '.totals li', ['m0+6.9 kept']);
-});
-
-pageTest('the members page counts opposed verdicts, and shows the weights that follow apart from those of panels', async (page) => {
-  await load(page, '#/members');
-  await see(page, '#dissent tbody tr', /m0100%0100%\d of m1’s last \d/);
-  await see(page, '#members', 'Default questions have their own.');
-  await edit(page, 'members*', ({ members }) => {
-    Object.assign(members[0].dissent, { opposed: [0, 12, 3, 2, 1, 1, 0], here: { strikes: 12, weight: 0, alarmed: true } });
-  });
-  await page.reload();
-  await see(page, '#dissent tbody tr', /m0 Keeps opposing here100%00%12 of m1’s.*3 of m2’s.*And at 1 more asker/);
-  await see(page, '#dissent', 'no proof of lying');
-  await shot(page, 'dissent');
 });
