@@ -2,6 +2,7 @@
 import { button, download, hint, html, theirs } from './dom.js';
 import { batchNumber, figure, sentence, timeOf } from './format.js';
 import { want } from './group.js';
+import './logged.js';
 import { sha256 } from './trie.js';
 import { fetchAndCheck, signedCheck, trust } from './trust.js';
 import { toHex } from './verify.js';

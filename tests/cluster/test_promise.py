@@ -100,7 +100,7 @@ def a_loud_liar_and_a_loaded_prior_pass_no_gate(cluster: Cluster) -> None:
 
 def an_open_question_says_if_independence_would_decide_it(cluster: Cluster) -> None:
     for each, is_enough in ((4.0, True), (2.0, False)):
-        question, twin = ask(cluster, f"{each} each"), ask(cluster, f"{each} each", "--independent")
+        question, twin = (ask(cluster, f"{each} each", "--wait-for-all", *it) for it in ([], ["--independent"]))
         for it in (question, twin):
             tell(cluster, it, *[each] * 4)
         assert (cluster.members[0].show(twin)["status"] == "decided") == is_enough

@@ -297,7 +297,7 @@ static int certificate_run(const struct invocation *invocation) {
 const struct command command_certificate = {
     .name = "certificate",
     .arguments = "MEMBER_DIR [QUESTION|SUBJECT]",
-    .help = "Save the certificate of a list, table, question, report or family",
+    .help = "Save a certificate of a list, table, question, report or family",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,
