@@ -1,4 +1,4 @@
-"""A spot check says "kept" only of what its sample could have refuted, and a gate opens only on recent cases and a trusted checker."""
+"""A spot check says "kept" only of what it could have refuted, and a gate rests on recent cases and named checkers."""
 
 import random
 import time

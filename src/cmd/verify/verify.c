@@ -433,7 +433,7 @@ static bool verify_wants_whole(const struct invocation *invocation) {
 }
 
 /* A check's table can't be cut short, but cases can fall before it. Those that lapse are counted only for the whole jury. */
-static int verify_check_spot_check(const struct invocation *invocation, const struct verify_case *file) {
+static int verify_check_checker_and_gaps(const struct invocation *invocation, const struct verify_case *file) {
     const uint64_t lapsed = file->result.table.jury.caseload.lapsed;
     struct group_check check;
     char flaw[256];
@@ -612,7 +612,7 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     if (code == COMMAND_DONE) code = verify_check_case(invocation, &file->result, only);
     if (code == COMMAND_DONE) code = verify_check_report(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_whole(invocation, file);
-    if (code == COMMAND_DONE) code = verify_check_spot_check(invocation, file);
+    if (code == COMMAND_DONE) code = verify_check_checker_and_gaps(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_future(invocation, &file->result);
     if (code == COMMAND_DONE) code = verify_check_spelling(invocation, &file->result);
     if (code == COMMAND_DONE && file->recent != NULL) code = verify_check_recent(invocation, file);
