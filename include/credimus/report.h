@@ -5,8 +5,8 @@
 #ifndef CREDIMUS_REPORT_H
 #define CREDIMUS_REPORT_H
 
-#include "credimus/evidence.h"
-#include "credimus/verify.h"
+#include "evidence.h"
+#include "verify.h"
 
 #ifdef __cplusplus
 extern "C" {

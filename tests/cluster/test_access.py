@@ -29,7 +29,7 @@ FOR_WRITERS = {"/v1/questions", "/v1/evidence", "/v1/retract", "/v1/close", "/v1
 FOR_HOSTS = {"/v1/topics/{topic}/sightings", "/v1/topics/{topic}/unbans"}
 LIMITED = re.compile(
     r"/v1/(evidence|retract|topics|juries|status|verdicts|genesis|successors|handovers/.*|token"
-    r"|certificates/\{question\}|questions/\{question\}(/evidence|/history)?|topics/\{topic\}"
+    r"|certificates/\{question\}(/report)?|questions/\{question\}(/evidence|/history)?|topics/\{topic\}"
     r"(/(reports|lookup|question|rounds|current|cases|table|certificate|list|witnesses|objections|entries|moves"
     r"|spot-checks.*))?)")
 

@@ -23,7 +23,7 @@ from credimus import (
     verify_spot_check,
     verify_table,
 )
-from credimus._recent_check import demand_recent_check
+from credimus._recent_check import RecentCheck, demand_recent_check
 
 sys.path.append(str(Path(__file__).parents[1] / "oracle"))
 import checks
@@ -126,16 +126,20 @@ class Claims(unittest.TestCase):
             self.assertRaises(UnexpectedVerdict, function, file, GENESIS, topic="fraud")
 
     def test_a_gate_takes_only_a_fresh_history_of_the_verdicts_own_jury(self) -> None:
-        def gate(age: int = 600, sealed: int = 7, one_in: int = 0, **changes: object) -> None:
-            files = dockets.logged(since=sealed).encode(), checks.with_late([], **changes).encode()
+        check = checks.Check().file().encode()  # the third, at 1 in 4
+
+        def gate(age: int = 600, sealed: int = 7, one_in: int = 4, tested: int = 4, **changes: object) -> None:
+            table = checks.with_late([], tested=tested, **changes).encode()
+            recent = RecentCheck(table, check, dockets.SECONDS + age - 3600)
             with mock.patch("time.time", return_value=dockets.SECONDS + age):
-                demand_recent_check(*files, GENESIS, 3600, {"one_in": one_in})
+                demand_recent_check(dockets.logged(since=sealed).encode(), recent, GENESIS, None, {"one_in": one_in})
 
         gate()
-        gate(tested=10, one_in=10)
         for words, changes in {
             "out of date": {"age": 601}, "earlier jury": {"sealed": 1}, "no spot checks": {"checks": ...},
-            "lapsed": {"finding": 1}, "only 1 in 19": {"tested": 19}, "dates from": {"newest": dockets.SECONDS - 3001},
+            "lapsed": {"finding": 1}, "only 1 in 19": {"tested": 19, "one_in": 0},
+            "dates from": {"newest": dockets.SECONDS - 3001}, "another spot check than number 4": {"ended": 4},
+            "another spot check than number 3": {"tested": 20, "one_in": 0},
         }.items():  # fmt: skip
             self.assertRaisesRegex(UnexpectedVerdict, words, gate, **changes)
 
