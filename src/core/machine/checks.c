@@ -145,11 +145,20 @@ enum status checks_execute(struct machine *machine, uint32_t member, const struc
 
 /* Changes of the group. */
 
+/* Once the sample is drawn, the checker needs no secret any more. A check is strict if it was opened under these rules. */
+static bool checks_outlast_key(const struct machine *machine, const struct group_check *check, uint32_t member) {
+    const struct check_member *checker = &check->members[check->checker];
+    const struct roster *roster = &machine->membership.roster;
+    _Static_assert(RULES_LASTING_CHECKS == RULES_STRICT_FINDING, "one flag serves both");
+    return check->is_strict && group_check_is_drawn(check) && checker->place == member &&
+           roster_has(roster, member) && strcmp(roster->names[member], checker->name) == 0;
+}
+
 /* Summaries count against the liars of one roster, so all are sent again. */
 void checks_on_new_key(struct machine *machine, uint32_t member) {
     for (uint32_t next = 0; machine_open_check_next(machine, &next) != NULL;) {
         struct open_check *open = &machine->topics.slots[next - 1].open;
-        (void)member_set_add(&open->gone, member);
+        if (!checks_outlast_key(machine, &open->record, member)) (void)member_set_add(&open->gone, member);
         member_set_clear(&open->summed);
     }
 }
@@ -157,6 +166,12 @@ void checks_on_new_key(struct machine *machine, uint32_t member) {
 void checks_refound(struct machine *machine) {
     for (uint32_t next = 0; machine_open_check_next(machine, &next) != NULL;)
         machine->topics.slots[next - 1].open.lapses_us = 0;
+    for (uint32_t slot = 0; slot < TOPICS_MAX && machine->setting.rules >= RULES_LASTING_CHECKS; slot++) {
+        struct topic_slot *topic = &machine->topics.slots[slot];
+        if (!juries_have_caseload(machine, slot) || !topic_has_checkers(&topic->shown.record.terms)) continue;
+        topic->checks.skipped += topic->boxes.newest.number - topic->checks.taken.number;
+        topic->checks.taken = topic->boxes.newest;
+    }
 }
 
 /* The end of a block. */

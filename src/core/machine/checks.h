@@ -24,7 +24,8 @@ enum status checks_execute(struct machine *machine, uint32_t member, const struc
 
 /* The key at a place has changed, which includes joining and leaving. */
 void checks_on_new_key(struct machine *machine, uint32_t member);
-/* Secrets derive from the chain id, so a successor's first block lets all open checks lapse. */
+/* Secrets derive from the chain id, so a successor's first block lets all open checks lapse. The state can't tell whether anybody
+ * still has the ballots of the cases that wait, so from RULES_LASTING_CHECKS on those are skipped. */
 void checks_refound(struct machine *machine);
 /* After a block's rows: logs the boxes, moves checks to their next stages, and logs those that have ended. */
 void checks_end_block(struct machine *machine, const struct machine_ports *ports);
