@@ -29,6 +29,10 @@ export const juryFigures = ({ sealed, decided, pending, stalled, lapsed }) =>
   facts({ Cases: figure(sealed), Decided: sealed > 0 && percent(decided, sealed), Undecided: figure(sealed - decided),
     Pending: pending > 0 && figure(pending), Stalled: stalled > 0 && figure(stalled), Lapsed: lapsed > 0 && figure(lapsed) });
 
+/** It belongs wherever verdicts are shown, since a checked table may have others. @param {Jury} [jury] */
+export const immediateHint = (jury) => jury?.spot_checks && hint('These are only the immediate verdicts, which need known answers. ',
+  html('a', { href: `#/juries/${jury.topic}` }, 'The jury’s spot checks'), ' have the checked ones.');
+
 /** It belongs wherever the bound is stated. @param {Jury} [jury] */
 export const brokenNotice = (jury) => jury?.spot_checks?.broken && html('p', { class: 'notice bad' },
   html('strong', {}, `Spot check ${jury.spot_checks.broken} found the jury’s bound broken.`), ' Rely on the spot checks’ tables, and renew the members’ known answers.');

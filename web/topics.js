@@ -8,7 +8,7 @@ import { card, facts, hint, html, render, table, theirList, theirs } from './dom
 import { entriesAddress, figure } from './format.js';
 import { group, groupName, nameOf } from './group.js';
 import { Hosts } from './hosts.js';
-import { brokenNotice, jurorWarnings, juryFigures, loadJuries } from './jurors.js';
+import { brokenNotice, immediateHint, jurorWarnings, juryFigures, loadJuries } from './jurors.js';
 import { Lately, listFigures, whyForm } from './lately.js';
 import { readQuestions } from './model.js';
 import { readJson } from './net.js';
@@ -36,7 +36,7 @@ const topicCard = (topic, figures, ...children) => html('section', { class: 'car
     figures || facts({ Subjects: figure(topic.subjects) })), children);
 
 /** @type {(topic: Topic, jury?: Jury, cases?: Case[]) => HTMLElement} */
-const juryCard = (topic, jury, cases) => topicCard(topic, jury && juryFigures(jury), boundNote(topic.terms, group.members.length), jury && [brokenNotice(jury), jurorWarnings(jury)],
+const juryCard = (topic, jury, cases) => topicCard(topic, jury && juryFigures(jury), boundNote(topic.terms, group.members.length), jury && [immediateHint(jury), brokenNotice(jury), jurorWarnings(jury)],
   cases && [casesTable(cases), html('p', {}, html('a', { href: `#/juries/${topic.topic}` }, 'See its cases and members'))]);
 
 /** @type {(topic: Topic, pulse: Pulse, lately?: Lately, hosts?: Hosts) => HTMLElement} */

@@ -20,6 +20,9 @@ pageTest('a jury shows its measured error rate, its weights, and the checks that
   await see(page, '#terms', 'Checkersm1A check lapses after7 days');
   await go(page, '#/');
   await see(page, '#topic-pay .notice.bad', 'Spot check 3 found the jury’s bound broken');
+  await see(page, '#topic-pay', 'only the immediate verdicts');
+  await page.locator('#topic-pay tbody a').first().click();
+  await see(page, '#belief', 'only the immediate verdicts');
 });
 
 pageTest('a jury without immediate verdicts claims no error rate', async (page) => {

@@ -19,6 +19,7 @@
 #include "cmd/terminal/screen.h"
 #include "verifier/accuracy.h"
 #include "verifier/support.h"
+#include "wire/terms.h"
 
 enum {
     OPTION_READ,
@@ -316,6 +317,21 @@ static int explain_refusal(const struct invocation *invocation, const struct rep
     return client_refuse(invocation, reply);
 }
 
+/* A checked table may have a verdict where this has none, or another. */
+static void show_note_checkers(struct client *client, const json_t *belief) {
+    char path[128];
+    const char *name = reply_text(belief, "topic", "");
+    if (!case_view_is(belief) || !topic_name_valid(slice_of_text(name))) return;
+    (void)snprintf(path, sizeof path, "/v1/topics/%s", name);
+    json_t *topic = client_peek(client, path);
+    if (json_object_get(topic, "checkers") != NULL)
+        (void)printf(
+            "  This is only the immediate verdict. The case's checked one is in the table of its spot check:\n"
+            "    credimus certificate MEMBER_DIR --topic %s --spot-check last -o FILE\n",
+            name);
+    json_decref(topic);
+}
+
 static int show_one_question(const struct invocation *invocation, struct client *client, const char *path) {
     struct reply reply;
     struct config_detail detail;
@@ -330,6 +346,7 @@ static int show_one_question(const struct invocation *invocation, struct client 
         reply_print(reply.json);
     } else {
         show_print_belief(reply.json, members, option_given(invocation, OPTION_ODDS));
+        show_note_checkers(client, reply.json);
     }
     reply_free(&reply);
     return code;

@@ -221,6 +221,12 @@ static int export_add_marking(struct export *export, json_t *belief) {
         /* The columns of the CSV are fixed, and have no place for it. */
         if (name != NULL && strcmp(name, marking_names[MARKING_GREEN]) != 0)
             (void)fprintf(stderr, "credimus export: the topic %s is marked TLP %s\n", topic, screen_name(name));
+        if (json_object_get(reply.json, "checkers") != NULL &&
+            strcmp(option_text(export->invocation, OPTION_TOPIC, topic), topic) == 0)
+            (void)fprintf(
+                stderr,
+                "credimus export: these are only the immediate verdicts of the jury %s; its spot checks have the checked ones\n",
+                topic);
         MUST(json_object_set_new(export->markings, topic, json_pack("s?", name)));
         if (export->format->has_patterns && json_is_true(json_object_get(reply.json, "covers")))
             code = export_add_holes(export, topic);
