@@ -59,7 +59,7 @@ cmd_library_sources = files(
   # Measure a jury's judges.
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_odds.c', 'fit/fit_odds_view.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Decide a batch of cases by a checked sample.
-  'spot/spot_check.c', 'spot/spot_jury.c', 'spot/spot_options.c', 'spot/spot_report.c', 'spot/spot_results.c',
+  'spot/lapse.c', 'spot/spot_check.c', 'spot/spot_jury.c', 'spot/spot_options.c', 'spot/spot_report.c', 'spot/spot_results.c',
   'spot/spot_steps.c', 'spot/spot_view.c', 'spot/spot_votes.c', 'spot/spot_group.c', 'spot/spot_member.c',
   'spot/spot_answers.c', 'spot/spot_desk.c', 'spot/spot_image.c', 'spot/spot_parent.c', 'spot/spot_reviews.c', 'spot/spot_server.c',
   # Read, back up, restore and refound a ledger.

@@ -33,6 +33,7 @@ foreach name, arguments : {
   'late_ballots': [],
   'group_check': [],
   'check_effects': [],
+  'check_changes': [],
   'check_findings': [],
   'group_drift': [],
   'check_recovery': [],

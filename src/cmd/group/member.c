@@ -12,6 +12,7 @@
 #include "cmd/command.h"
 #include "cmd/group/moving.h"
 #include "cmd/options.h"
+#include "cmd/spot/lapse.h"
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "text/fields.h"
@@ -318,6 +319,9 @@ static int member_propose(const struct invocation *invocation, struct client *cl
     succession_await(client, (uint64_t)epoch);
     MUST(json_object_set_new(request, "epoch", json_integer(epoch)));
     (void)snprintf(path, sizeof path, "%s?ack=%s", proposals_path, ack);
+    const char *named = reply_text(request, "member", NULL);
+    if (named != NULL && !invocation->json)
+        lapse_warn_of_member(client, named, json_object_get(request, "key") != NULL);
     struct reply before = {0};
     const json_t *rules = invocation->json ? NULL : json_object_get(request, "rules");
     if (rules != NULL) code = member_get(client, "/v1/members", &before);

@@ -10,6 +10,7 @@
 #include "cmd/options.h"
 #include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
+#include "cmd/spot/lapse.h"
 #include "cmd/terminal/screen.h"
 #include "home/owner.h"
 #include "text/fields.h"
@@ -79,6 +80,10 @@ static void topic_print_loss(const json_t *topic) {
             "To keep a table, save it first: credimus certificate MEMBER_DIR --topic %s --after 0 -o FILE\n"
             "From rules 10 on, --ballots adds the ballots.\n",
             name, name);
+    if (json_object_get(topic, "checkers") != NULL)
+        (void)printf(
+            "That table has only immediate verdicts. Save each checked one too: credimus certificate MEMBER_DIR --topic %s --spot-check N -o FILE\n",
+            name);
 }
 
 static const json_t *topic_pick(const json_t *list, const char *field, const char *value) {
@@ -87,12 +92,16 @@ static const json_t *topic_pick(const json_t *list, const char *field, const cha
     return NULL;
 }
 
-/* `all` has the topics and the waiting proposals, one of which this proposal may stand for. */
+/* `all` has the topics and the waiting proposals, one of which a vote may stand for. */
+static const json_t *topic_resolve(const json_t *all, const json_t *proposal) {
+    const char *id = reply_text(proposal, "proposal", NULL);
+    return id != NULL ? topic_pick(json_object_get(all, "proposals"), "proposal", id) : proposal;
+}
+
 static void topic_warn_of_end(const json_t *all, const json_t *proposal, const char *name) {
     const json_t *topic = topic_pick(json_object_get(all, "topics"), "topic", name);
-    const char *id = reply_text(proposal, "proposal", NULL);
-    if (id != NULL) proposal = topic_pick(json_object_get(all, "proposals"), "proposal", id);
-    if (topic != NULL && json_is_true(json_object_get(proposal, "end")) && strcmp(name, TOPIC_THREATS) != 0)
+    if (topic != NULL && json_is_true(json_object_get(topic_resolve(all, proposal), "end")) &&
+        strcmp(name, TOPIC_THREATS) != 0)
         topic_print_loss(topic);
 }
 
@@ -174,7 +183,11 @@ static int topic_post(const struct invocation *invocation, struct client *client
     if (json_object_get(proposal, "witnesses") != NULL && !invocation->json)
         topic_show_choices(client, invocation->arguments[1]);
     json_t *all = invocation->json ? NULL : client_peek(client, "/v1/topics");
+    const json_t *meant = topic_resolve(all, proposal),
+                 *checkers = json_object_get(json_object_get(meant, "checkers"), "members");
     topic_warn_of_end(all, proposal, invocation->arguments[1]);
+    if (all != NULL && (checkers != NULL || json_is_true(json_object_get(meant, "end"))))
+        lapse_warn_of_checkers(client, invocation->arguments[1], checkers);
     json_decref(all);
     (void)snprintf(path, sizeof path, "/v1/topics/%s/proposals", invocation->arguments[1]);
     int code = evidence_post(client, path, proposal, &reply);

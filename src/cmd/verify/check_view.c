@@ -68,7 +68,9 @@ static void check_view_print_unchecked(FILE *out, const struct check_history *hi
     if (check->left_out > 0)
         (void)fprintf(out, "  Cases that are left out, since they had no quorum: %" PRIu64 ".\n", check->left_out);
     if (check->skipped > 0)
-        (void)fprintf(out, "  Cases that were skipped, since they were too old: %" PRIu64 ".\n", check->skipped);
+        (void)fprintf(out,
+                      "  Cases that were skipped, since they were too old or from before a successor: %" PRIu64 ".\n",
+                      check->skipped);
     if (history->lapsed > 0)
         (void)fprintf(out,
                       "  %" PRIu64 " of this jury's %" PRIu64 " spot checks lapsed, with %" PRIu64

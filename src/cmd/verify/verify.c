@@ -445,7 +445,7 @@ static int verify_check_checker_and_gaps(const struct invocation *invocation, co
     else if (verify_wants_whole(invocation) && (uint128)check.left_out + check.skipped + lapsed > file->max_missing)
         (void)snprintf(flaw, sizeof flaw,
                        "cases are in no checked table: %" PRIu64 " had no quorum, %" PRIu64
-                       " were too old, and %" PRIu64
+                       " were skipped, and %" PRIu64
                        " of the jury's have lapsed, where --max-missing allows %" PRIu64,
                        check.left_out, check.skipped, lapsed, file->max_missing);
     else

@@ -6,6 +6,7 @@
 #include "base/heap.h"
 #include "base/rules.h"
 #include "codec/cbor.h"
+#include "machine/topic_reads.h"
 
 static enum status check_form_take_whole(struct json *json, const struct json_field *fields, size_t count, void *form,
                                          struct refusal *ret_refusal) {
@@ -92,6 +93,41 @@ static enum status check_form_take_size(struct json *json, void *size) {
     return number_take(json, 0, 2, CHECK_SAMPLE_MAX, size);
 }
 
+static bool check_form_is_against(const struct reconfigure *change, uint32_t checker) {
+    return change->member == checker && (change->change == CHANGE_REMOVE || change->change == CHANGE_KEY);
+}
+
+/* Whether a member has voted for something that can let this checker's check lapse. */
+static bool check_form_votes_against(const struct machine *machine, uint32_t voter, struct slice jury,
+                                     uint32_t checker) {
+    const struct slice name = slice_of_text(machine_roster(machine)->names[checker]);
+    struct reconfigure change;
+    struct slice bytes;
+    struct item item;
+    for (uint32_t i = 0; machine_topic_proposal(machine, voter, i, &item, &bytes); i++)
+        if (slice_equal(item.topic.name, jury) &&
+            (item.topic.is_end || !checkers_have(&item.topic.terms.jury.checkers, name)))
+            return true;
+    return machine_proposal(machine, voter, &change) == STATUS_OK && check_form_is_against(&change, checker);
+}
+
+/* If liars could complete such a vote, they could first look at the sample. They alone can't keep a check from opening. */
+static enum status check_form_check_votes(const struct machine *machine, struct slice jury, uint32_t self,
+                                          struct refusal *ret_refusal) {
+    const struct roster *roster = machine_roster(machine);
+    const uint32_t heads = roster_heads(roster), liars = quorum_minority(heads);
+    uint32_t votes = 0;
+    for (uint32_t m = 0; m < roster->members; m++)
+        votes += roster_has(roster, m) && check_form_votes_against(machine, m, jury, self);
+    if (votes <= liars || votes + liars < quorum_size(heads, roster->threshold)) return STATUS_OK;
+    return refusal_say(
+        ret_refusal, STATUS_CONFLICT,
+        "%" PRIu32
+        " members have voted to end this jury, or to replace this checker or its key, which could let a check lapse; "
+        "have that vote finished or withdrawn first (credimus topic list, credimus member list)",
+        votes);
+}
+
 enum status check_form_take_opening(struct json *json, const struct machine *machine,
                                     const struct record_topic *topic, uint32_t self, uint32_t *ret_size,
                                     struct refusal *ret_refusal) {
@@ -121,7 +157,7 @@ enum status check_form_take_opening(struct json *json, const struct machine *mac
                            " cases, and several times that to decide much",
                            size, one_in, check_sample_least(one_in));
     *ret_size = (uint32_t)size;
-    return STATUS_OK;
+    return check_form_check_votes(machine, topic->name, self, ret_refusal);
 }
 
 /* The answers. */

@@ -1,0 +1,56 @@
+#include "cmd/spot/lapse.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cmd/terminal/screen.h"
+#include "wire/terms.h"
+
+/* A new reference, or NULL. */
+static json_t *lapse_find_open(struct client *client, const char *jury) {
+    char path[128];
+    if (!topic_name_valid(slice_of_text(jury))) return NULL;
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/spot-checks?limit=1", jury);
+    json_t *history = client_peek(client, path);
+    json_t *check = reply_whole(history, "open") > 0
+                        ? json_incref(json_array_get(json_object_get(history, "spot_checks"), 0))
+                        : NULL;
+    json_decref(history);
+    return check;
+}
+
+static bool lapse_has_answers(const json_t *check) {
+    return strcmp(reply_text(check, "stage", ""), "certifying") == 0;
+}
+
+static void lapse_warn(const json_t *check, const char *unless) {
+    char checker[128];
+    (void)fprintf(
+        stderr,
+        "warning: %s has spot check %lld of the jury %s open. If this change comes before its answers, it lapses%s, and its %lld cases get no table\n",
+        screen_cleaned(reply_text(check, "checker", "?"), checker, sizeof checker), reply_whole(check, "number"),
+        screen_name(reply_text(check, "topic", "?")), unless, reply_whole(check, "cases"));
+}
+
+void lapse_warn_of_member(struct client *client, const char *name, bool is_new_key) {
+    json_t *all = client_peek(client, "/v1/juries");
+    const json_t *juries = json_object_get(all, "juries");
+    for (size_t i = 0; i < json_array_size(juries); i++) {
+        const json_t *jury = json_array_get(juries, i);
+        if (reply_whole(json_object_get(jury, "spot_checks"), "open") == 0) continue;
+        json_t *check = lapse_find_open(client, reply_text(jury, "topic", ""));
+        if (check != NULL && !lapse_has_answers(check) && strcmp(reply_text(check, "checker", ""), name) == 0)
+            lapse_warn(check, is_new_key ? " unless it was opened under rules 12 and has its sample" : "");
+        json_decref(check);
+    }
+    json_decref(all);
+}
+
+void lapse_warn_of_checkers(struct client *client, const char *jury, const json_t *checkers) {
+    json_t *check = lapse_find_open(client, jury);
+    bool stays = check == NULL || lapse_has_answers(check);
+    for (size_t i = 0; i < json_array_size(checkers); i++)
+        stays |= json_equal(json_array_get(checkers, i), json_object_get(check, "checker")) != 0;
+    if (!stays) lapse_warn(check, "");
+    json_decref(check);
+}

@@ -1,0 +1,12 @@
+/* The warning that a vote can let an open spot check lapse. Its cases would never get a table, and the voter may not know of it. */
+#ifndef CMD_LAPSE_H
+#define CMD_LAPSE_H
+
+#include "cmd/client/client.h"
+
+/* For a vote that removes this member, or gives it a new key. */
+void lapse_warn_of_member(struct client *client, const char *name, bool is_new_key);
+/* For a vote that leaves a jury with the names in this array as its checkers. NULL: it ends the jury. */
+void lapse_warn_of_checkers(struct client *client, const char *jury, const json_t *checkers);
+
+#endif
