@@ -85,6 +85,10 @@ foreach name, arguments : {
     + arguments, suite: ['scenario', 'slow'])
 endforeach
 
+# Keys change so often that most seeds replace a checker's between its draw and its answers.
+test('a drawn spot check outlasts the key of its checker', sweep, args: ['--members', '4', '--checks', '--changes', '120', '--seconds', '30',
+  '--seeds', '4', '--shrink', '0'], suite: ['scenario', 'slow'])
+
 # The sweep's stand-in signatures must not hide this attack.
 foreach version : ['3', '4']
   test('double signer under rules ' + version, sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'double-signer',

@@ -196,8 +196,9 @@ static bool check_model_may_lapse(const struct sim_member *body, const struct ch
     if (model->open.lapses_us <= model->lapsed.ended_us) return true;
     if (machine_find_topic(body->machine, slice_of_text(SIM_JURY), &topic) != STATUS_OK) return true;
     if (model->lapsed.has_answers) return false;
+    const bool needs_key = !model->open.record.is_strict || !group_check_is_drawn(&model->open.record);
     return body->sim->liar[checker->place] || !roster_has(roster, checker->place) ||
-           memcmp(roster->keys[checker->place], model->checker_key, KEY_BYTES) != 0 ||
+           (needs_key && memcmp(roster->keys[checker->place], model->checker_key, KEY_BYTES) != 0) ||
            !checkers_have(&topic.record.terms.jury.checkers, slice_of_text(checker->name));
 }
 
