@@ -11,10 +11,17 @@ from roster import rotate
 SURE = [6.0] * 4
 
 
+def warnings(group: Cluster, *words: str) -> str:
+    return subprocess.run([group.binary, *words], capture_output=True, text=True, check=True).stderr
+
+
 def warns(group: Cluster, *words: str) -> bool:
-    done = subprocess.run([group.binary, *words], capture_output=True, text=True, check=True)
+    said = warnings(group, *words)
     group.settle()
-    return "has spot check" in done.stderr
+    if "has spot check" not in said:
+        return False
+    assert ("before it is final" if words[1] == "end" else "before its answers") in said, said
+    return True
 
 
 def opens(jury: CheckedJury) -> bool:
@@ -45,8 +52,7 @@ def no_check_opens_while_a_liar_could_complete_a_vote(group: Cluster, chance: ra
         warns(group, "topic", "vote", voters[0], "votes", "none")
         jury.answer(jury.await_stage(jury.checker.get(jury.path)["open"], "answering"))
     assert "only the immediate verdict" in group.run("show", voters[0], "case 0", "--topic", "votes")
-    exported = subprocess.run([group.binary, "export", voters[0]], capture_output=True, text=True, check=True)
-    assert "only the immediate verdicts of the jury votes" in exported.stderr
+    assert "only the immediate verdicts of the jury votes" in warnings(group, "export", voters[0])
 
 
 def a_sample_outlasts_its_checkers_key(group: Cluster, chance: random.Random) -> None:
@@ -59,17 +65,26 @@ def a_sample_outlasts_its_checkers_key(group: Cluster, chance: random.Random) ->
     assert len(jury.rows(jury.save(group.members[2], "--ballots"))) == 40
 
 
-def a_successor_skips_the_cases_that_wait(group: Cluster, chance: random.Random) -> None:
-    jury = CheckedJury(group, "heirs")
-    jury.judge(chance, 30, SURE)
+def go_on(group: Cluster, unchecked: int) -> None:
     for member in group.members:
         member.kill(signal.SIGTERM)
     for member in group.members:
-        group.run("group", "continue", member.directory)
+        for flags in (["--dry-run"], []):
+            said = warnings(group, "group", "continue", member.directory, *flags)
+            assert f"at least {unchecked} cases" in said if unchecked > 0 else "spot check" not in said, said
     for member in group.members:
         member.start()
     group.wait_until(lambda: all(map(group.answers, group.members)), "the successor runs")
     group.settle()
+
+
+def a_successor_skips_the_cases_that_wait(group: Cluster, chance: random.Random) -> None:
+    jury = CheckedJury(group, "heirs")
+    jury.judge(chance, 25, SURE)
+    jury.draw(20)
+    jury.judge(chance, 30, SURE)
+    go_on(group, 25 + 30)
+    go_on(group, 0)
     jury.judge(chance, 40, SURE)
     final = jury.answer(jury.draw(20))
     assert (final["cases"], final["skipped"]) == (40, 30), final

@@ -7,6 +7,7 @@
 #include "cmd/options.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/snapshot_case.h"
+#include "cmd/spot/lapse.h"
 #include "codec/rfc3339.h"
 #include "home/directory.h"
 #include "recovery/continue.h"
@@ -54,6 +55,7 @@ static void continue_print(const struct invocation *invocation, const struct con
         (void)printf(
             "If these members have gone on from this state before, they must not start this successor again. "
             "Each gets a new one by giving the same present time with --as-of.\n");
+    lapse_warn_of_successor(c->unchecked);
     if (!is_installed) return;
     (void)printf("The old ledger and genesis are in %s.\n", c->before);
     if (c->carries) (void)printf("What this member accepted after that height is submitted again when it starts.\n");

@@ -7,6 +7,7 @@
 #include "cmd/options.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/snapshot_case.h"
+#include "cmd/spot/lapse.h"
 #include "cmd/terminal/screen.h"
 #include "recovery/refound.h"
 
@@ -86,6 +87,7 @@ static void refound_print(const struct refound_job *job) {
     (void)printf("%s: %s continues from height %" PRIu64 " of chain %.16s as chain %.16s, with %u members\n",
                  job->directory, heir->name, heir->after.height, old, new, genesis_count(heir));
     print_lost(job);
+    lapse_warn_of_successor(job->made.unchecked);
     (void)printf("Every member starts in a new directory with its key and the files %s and %s from here\n",
                  GENESIS_FILE, FOUNDING_FILE);
     (void)printf("At least one also needs %s, which has the earlier verdicts\n", FOUNDING_LOG_FILE);

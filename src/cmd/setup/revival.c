@@ -10,6 +10,7 @@
 #include "cmd/recover/copying.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/signs.h"
+#include "cmd/spot/lapse.h"
 #include "cmd/terminal/screen.h"
 #include "home/directory.h"
 #include "home/interrupt.h"
@@ -194,7 +195,10 @@ static int revival_go_alone(struct revival *revival) {
                                        .is_uncertified = roster_heads(roster) == 1,
                                        .is_empty = revival->height == 0 && roster_heads(roster) == 1,
                                        .meter = copying_show};
-    int code = revival_check(revival, continue_member(&plan, NULL, &revival->detail));
+    struct continued continued = {0};
+    int code = revival_check(revival, continue_member(&plan, &continued, &revival->detail));
+    lapse_warn_of_successor(continued.unchecked);
+    group_file_free(continued.heir);
     text_free(&others);
     return code;
 }

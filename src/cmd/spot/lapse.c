@@ -1,5 +1,6 @@
 #include "cmd/spot/lapse.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -23,13 +24,13 @@ static bool lapse_has_answers(const json_t *check) {
     return strcmp(reply_text(check, "stage", ""), "certifying") == 0;
 }
 
-static void lapse_warn(const json_t *check, const char *unless) {
+static void lapse_warn(const json_t *check, const char *before, const char *unless) {
     char checker[128];
     (void)fprintf(
         stderr,
-        "warning: %s has spot check %lld of the jury %s open. If this change comes before its answers, it lapses%s, and its %lld cases get no table\n",
+        "warning: %s has spot check %lld of the jury %s open. If this change comes before %s, it lapses%s, and its %lld cases get no table\n",
         screen_cleaned(reply_text(check, "checker", "?"), checker, sizeof checker), reply_whole(check, "number"),
-        screen_name(reply_text(check, "topic", "?")), unless, reply_whole(check, "cases"));
+        screen_name(reply_text(check, "topic", "?")), before, unless, reply_whole(check, "cases"));
 }
 
 void lapse_warn_of_member(struct client *client, const char *name, bool is_new_key) {
@@ -40,7 +41,8 @@ void lapse_warn_of_member(struct client *client, const char *name, bool is_new_k
         if (reply_whole(json_object_get(jury, "spot_checks"), "open") == 0) continue;
         json_t *check = lapse_find_open(client, reply_text(jury, "topic", ""));
         if (check != NULL && !lapse_has_answers(check) && strcmp(reply_text(check, "checker", ""), name) == 0)
-            lapse_warn(check, is_new_key ? " unless it was opened under rules 12 and has its sample" : "");
+            lapse_warn(check, "its answers",
+                       is_new_key ? " unless it was opened under rules 12 and has its sample" : "");
         json_decref(check);
     }
     json_decref(all);
@@ -48,9 +50,18 @@ void lapse_warn_of_member(struct client *client, const char *name, bool is_new_k
 
 void lapse_warn_of_checkers(struct client *client, const char *jury, const json_t *checkers) {
     json_t *check = lapse_find_open(client, jury);
-    bool stays = check == NULL || lapse_has_answers(check);
+    bool stays = check == NULL || (checkers != NULL && lapse_has_answers(check));
     for (size_t i = 0; i < json_array_size(checkers); i++)
         stays |= json_equal(json_array_get(checkers, i), json_object_get(check, "checker")) != 0;
-    if (!stays) lapse_warn(check, "");
+    if (!stays) lapse_warn(check, checkers != NULL ? "its answers" : "it is final", "");
     json_decref(check);
+}
+
+void lapse_warn_of_successor(uint64_t cases) {
+    if (cases == 0) return;
+    (void)fflush(stdout);
+    (void)fprintf(stderr,
+                  "warning: at least %" PRIu64
+                  " cases that are in an open spot check, or wait for one, get no checked table in the successor\n",
+                  cases);
 }

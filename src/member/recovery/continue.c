@@ -40,6 +40,7 @@ struct continuing {
     struct group_file *heir;
     bool carries;    /* items that the state lacks */
     bool may_repeat; /* a successor that this member has forgotten */
+    struct refounded made;
 };
 
 /* continue_name_folders has left room for a folder and a file. */
@@ -115,7 +116,7 @@ static enum status continue_make(struct continuing *c) {
                                                .is_uncertified = plan->is_uncertified,
                                                .snapshots = plan->snapshots,
                                                .meter = plan->meter},
-                        NULL, c->detail);
+                        &c->made, c->detail);
 }
 
 static enum status continue_check_heir(struct continuing *c) {
@@ -247,7 +248,8 @@ enum status continue_member(const struct continue_plan *plan, struct continued *
     c->detail = ret_detail;
     enum status status = continue_group(c);
     if (status == STATUS_OK && ret_continued != NULL) {
-        *ret_continued = (struct continued){.heir = c->heir, .carries = c->carries, .may_repeat = c->may_repeat};
+        *ret_continued = (struct continued){
+            .heir = c->heir, .carries = c->carries, .may_repeat = c->may_repeat, .unchecked = c->made.unchecked};
         memcpy(ret_continued->before, c->before, sizeof c->before);
     } else {
         group_file_free(c->heir);

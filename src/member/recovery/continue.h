@@ -26,6 +26,7 @@ struct continued {
     char before[CONFIG_PATH_BYTES]; /* the folder for the old chain's files */
     bool carries;                   /* items that the state lacks */
     bool may_repeat;                /* a successor that this member has forgotten */
+    uint64_t unchecked;             /* as in struct refounded */
 };
 
 /* A successor of one member has a new chain at each call. The member's hosts are told of it (wire/successor.h). STATUS_USAGE:

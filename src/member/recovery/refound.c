@@ -15,10 +15,13 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/rules.h"
 #include "home/directory.h"
 #include "home/keys.h"
 #include "home/machine_clock.h"
 #include "home/owner.h"
+#include "machine/check_reads.h"
+#include "machine/topic_reads.h"
 #include "recovery/checked_copy.h"
 #include "recovery/founding_log.h"
 #include "recovery/last_state.h"
@@ -38,6 +41,7 @@ struct refounding {
     struct leftovers leftovers;
     struct genesis heir;
     struct founding_log log;
+    uint64_t unchecked;
 };
 
 static void refound_path_of(const struct refounding *refounding, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
@@ -263,9 +267,23 @@ static enum status choose_members(struct refounding *refounding) {
 
 static void refound_put_chunk(void *context, struct slice chunk) { writer_put(context, chunk.data, chunk.bytes); }
 
+/* What checks_refound is about to drop. Of the cases that wait, it sees only as many as one check takes. */
+static uint64_t refound_count_unchecked(const struct machine *machine) {
+    uint64_t cases = 0;
+    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);) {
+        if (!topic_has_checkers(&topic.record.terms)) continue;
+        const struct open_check *open = machine_open_check(machine, topic.record.name);
+        if (open != NULL) cases += group_check_cases(&open->record);
+        if (machine_roster(machine)->rules >= RULES_LASTING_CHECKS)
+            cases += machine_unchecked(machine, topic.record.name);
+    }
+    return cases;
+}
+
 static enum status write_state(struct refounding *refounding) {
     char path[CONFIG_PATH_BYTES];
     struct machine *machine = refounding->state.machine;
+    refounding->unchecked = refound_count_unchecked(machine);
     machine_refound(machine, &refounding->heir);
     uint64_t bytes = machine_snapshot_bytes(machine);
     uint8_t *data = malloc(bytes);
@@ -382,8 +400,10 @@ enum status refound_make(const struct refound_plan *plan, struct refounded *ret_
     last_state_free(&refounding->state);
     leftovers_free(&refounding->leftovers);
     if (status == STATUS_OK && ret_made != NULL)
-        *ret_made = (struct refounded){
-            .heir = refounding->heir, .leftovers = refounding->leftovers, .log_lacks = refounding->log.end};
+        *ret_made = (struct refounded){.heir = refounding->heir,
+                                       .leftovers = refounding->leftovers,
+                                       .log_lacks = refounding->log.end,
+                                       .unchecked = refounding->unchecked};
     free(refounding);
     return status;
 }

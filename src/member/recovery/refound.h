@@ -31,6 +31,7 @@ struct refounded {
     struct genesis heir;
     struct leftovers leftovers; /* only its counts */
     uint64_t log_lacks;         /* the leaves at the beginning of the old log that no ledger had */
+    uint64_t unchecked;         /* at least so many cases lose their spot check */
 };
 
 /* The directory is complete or absent. STATUS_USAGE: the plan makes no sense. `ret_made` may be NULL. */
