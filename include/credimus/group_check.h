@@ -59,7 +59,8 @@ struct credimus_check {
     struct credimus_list rows;
     struct credimus_list record, boxes; /* for credimus_check_repeat; the boxes are empty without ballots */
     uint64_t number;
-    uint64_t skipped, left_out;  /* since the check before: cases that were too old, and those without a quorum */
+    uint64_t skipped,
+        left_out; /* since the check before: cases that were too old or from before a successor, and those without a quorum */
     uint64_t oldest_s, newest_s; /* when its cases were sealed, in seconds since the Unix epoch */
     uint32_t one_in;
     uint32_t is_by_class;

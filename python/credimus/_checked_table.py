@@ -39,7 +39,8 @@ class CheckedTable(Rows[SpotCase]):
         members: By name, with their weights.
         immediate: How the verdicts that the cases were sealed with fared on the sample.
         history: All of the jury's checks, as the certificate was signed.
-        skipped: Cases since the check before that were too old; those that are `left_out` had no quorum.
+        skipped: Cases since the check before that were too old or from before a successor; those that are `left_out`
+            had no quorum.
         until: The position at which it ends. Pass it as `after` for the next check, so that a gap shows.
         as_of: When its newest case was sealed; `max_age` goes by this.
         recomputed: The certificate had the ballots, and they gave the same sample and table here.

@@ -75,7 +75,8 @@ struct group_check {
     uint32_t size;                /* of the sample */
     struct docket_position after; /* its cases are those of the boxes between these two */
     struct box_mark until;
-    uint64_t skipped, left_out; /* since the check before: cases that were too old, and those without a quorum */
+    uint64_t skipped,
+        left_out; /* since the check before: cases that were too old or from before a successor, and those without a quorum */
     uint32_t members_count;
     struct check_member members[MEMBERS_MAX]; /* ascending by place */
     uint32_t checker;                         /* an index into those */
