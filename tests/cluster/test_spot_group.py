@@ -80,13 +80,15 @@ class InAGroup(Batch):
             self.call(f"--draw 40 --show texts.csv -o {topic}.csv")
             head, *rows = self.answered(f"{topic}.csv")
             self.write("none.csv", [head, *([*row[:3], "?", row[4]] for row in rows)])
-            self.refuses("--sample none.csv", "unfinished")
+            self.refuses("--sample none.csv", "a class for every case" if terms else "no case of the sample has")
             rows[0][3], rows[1][3] = "?", "(no class)"
             self.write("s.csv", [head, *rows])
             if terms:
                 self.refuses("--sample s.csv", "a class for every case")
             else:
-                self.assertIn("counts as a mistake", self.call("--sample s.csv"))
+                said = self.call("--sample s.csv")
+                self.assertIn("counts as a mistake", said)
+                self.assertNotIn("unfinished", said + self.call(""))
                 self.assertEqual(jury.await_stage(1, "final")["answers"], [None, None, *(row[3] for row in rows[2:])])
 
     def test_the_page_answers_the_check_and_never_opens_another(self) -> None:

@@ -185,23 +185,25 @@ enum status spot_member_draw(struct spot_job *job) {
 
 /* The answers. */
 
-/* Those that are blank, or may be mistyped. If none has a class, that is all of them. */
+/* Those that are blank, or may be mistyped. */
 static uint32_t spot_member_count_unanswered(const struct spot_job *job) {
-    uint32_t count = 0, with_class = 0;
+    uint32_t count = 0;
     for (uint32_t i = 0; i < job->draw->stamp.size; i++) {
         const char *word = job->checked.strangers[i];
         const bool fits_none = word != NULL && (strcmp(word, "?") == 0 || strcmp(word, SPOT_NO_CLASS) == 0);
         count += job->checked.truths[i] < 0 && (!fits_none || job->terms.is_by_class);
-        with_class += job->checked.truths[i] >= 0;
     }
-    return with_class > 0 ? count : job->draw->stamp.size;
+    return count;
 }
 
 enum status spot_member_answer(struct spot_job *job) {
     struct importer *importer = &job->run.importer;
     struct reply reply = {0};
     const uint32_t lacking = spot_member_count_unanswered(job);
-    (void)spot_warn_of_answers(job);
+    if (spot_warn_of_answers(job) == job->draw->stamp.size && lacking == 0)
+        return importer_fail(
+            importer, STATUS_MISSING,
+            "no case of the sample has one of the jury's classes. Nothing was sent, since the group takes the answers only once");
     if (lacking > 0) {
         known_print_warnings(importer, job->warnings, 0);
         return importer_fail(

@@ -105,8 +105,10 @@ static void spot_view_counts(FILE *out, const json_t *report) {
     (void)fprintf(out, "%lld decided, ", reply_whole(report, "decided"));
     if (reply_whole(report, "reviewed") > 0) (void)fprintf(out, "%lld reviewed, ", reply_whole(report, "reviewed"));
     (void)fprintf(out, "%lld undecided\n", reply_whole(report, "undecided"));
-    if (blank > 0)
-        (void)fputs("The sample is unfinished. Its blanks count as mistakes, so fewer cases are decided.\n", out);
+    if (blank == 0) return;
+    /* A group's checker leaves blank what fits no class, and can't add to its answers. */
+    (void)fprintf(out, "%s blanks count as mistakes, so fewer cases are decided.\n",
+                  json_object_get(report, "spot_check") != NULL ? "The sample's" : "The sample is unfinished. Its");
 }
 
 void spot_view_verdicts(FILE *out, const json_t *report) {
