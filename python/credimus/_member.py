@@ -606,7 +606,8 @@ class Member:
 
         Args:
             topic: The jury.
-            size: Of the sample, up to 4,000. It takes ten times the jury's `one_in` to find its bound kept.
+            size: Of the sample, up to 4,000. It takes ten times the jury's `one_in` to find its bound kept, and by
+                class that many of each class.
             timeout: Raise TimeoutError after so long. It is safe to call again.
         """
         return _checking.draw(self._connection, _checks(topic), size, seconds(timeout))

@@ -53,4 +53,4 @@ def _look_until(connection: Connection, end: float, look: Callable[[Connection],
 
 def _passes(refusal: Refused) -> bool:
     is_busy = refusal.problem.get("status") in (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAILABLE)
-    return is_busy or refusal.error == "UNKNOWN_QUESTION"
+    return is_busy or refusal.error == "UNKNOWN_QUESTION" or refusal.problem.get("spot_check") == "fetching"

@@ -97,6 +97,10 @@ class GroupChecks(unittest.TestCase):
             assert_gate(after)
         assert_gate("dates from", 0)
         MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers=["m1", "m0"])
+        for why, error in ("fetching", TimeoutError), ("dropped", Refused):
+            lacked = Refused({"status": 404, "error": "NOT_FOUND", "detail": "it is lacking", "spot_check": why})
+            with mock.patch("credimus._member.fetch_recent_check", side_effect=lacked), self.assertRaises(error):
+                MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, timeout=2)
         with self.assertRaisesRegex(UnexpectedVerdict, "the word of m0"):
             MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers="m00")
         self.assertRaisesRegex(UnexpectedVerdict, "the word of m0", self.table, "door", checkers=[])

@@ -81,7 +81,8 @@ static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_
     if (status == STATUS_BAD_FORMAT) return command_refuse(wait->invocation, status_name(status), "%s", detail.text);
     if (status != STATUS_OK) return gate_wait_for(wait, detail.text);
     if (ret_reply->status == 200) return COMMAND_DONE;
-    const char *verdict = reply_text(ret_reply->json, "verdict", "");
+    const char *verdict = reply_text(ret_reply->json, "verdict", ""),
+               *check = reply_text(ret_reply->json, "spot_check", "");
     int code;
     if (strcmp(verdict, "dropped") == 0)
         code =
@@ -90,6 +91,12 @@ static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_
     else if (strcmp(verdict, "fetching") == 0)
         code =
             gate_wait_for(wait, "The case is sealed. Waiting for the member to fetch its verdict from the others.");
+    else if (strcmp(check, "dropped") == 0)
+        code = command_refuse(wait->invocation, status_name(STATUS_NOT_FOUND),
+                              "the member lacks the jury's last spot check, so it can't meet --checked-within "
+                              "until the next one is final; ask another member");
+    else if (strcmp(check, "fetching") == 0)
+        code = gate_wait_for(wait, "Waiting for the member to fetch the jury's last spot check from the others.");
     else if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_QUESTION)) == 0)
         code = gate_wait_for(wait, "Waiting for the first vote.");
     else if (ret_reply->status == 429 || ret_reply->status >= 502)

@@ -5,6 +5,7 @@
 
 #include "api/check_form.h"
 #include "api/check_render.h"
+#include "api/render.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "http/arguments.h"
@@ -78,6 +79,19 @@ static enum status spot_checks_read(const struct request *request, uint64_t numb
     return STATUS_OK;
 }
 
+/* A gate waits for one that may still come. */
+static void spot_checks_answer_lacked(struct request *request) {
+    const bool may_come = http_index(request->http)->store.position.lacked_leaves > 0;
+    struct refusal refusal;
+    struct text text = {0};
+    (void)refusal_say(&refusal, STATUS_NOT_FOUND,
+                      "this member's log lacks that spot check; ask a member that retains more");
+    refusal_open(&text, &refusal, request->instance);
+    render_word(&text, "spot_check", may_come ? "fetching" : "dropped");
+    text_put_text(&text, "}\n");
+    answer_problem(request, &refusal, &text);
+}
+
 static bool spot_checks_find(struct request *request, struct found_check *found) {
     struct machine_topic topic;
     if (!spot_checks_find_jury(request, &topic)) return false;
@@ -89,7 +103,7 @@ static bool spot_checks_find(struct request *request, struct found_check *found)
     else if (request->check.number > topic.record.checks.opened)
         answer_sentence(request, STATUS_NOT_FOUND, "this jury has no spot check with that number");
     else if (status == STATUS_NOT_FOUND)
-        answer_sentence(request, status, "this member's log lacks that spot check; ask a member that retains more");
+        spot_checks_answer_lacked(request);
     else
         answer_sentence(request, STATUS_UNAVAILABLE, "this part of the log is being repaired; try again in a moment");
     return false;

@@ -55,6 +55,37 @@ static void each_spot_check_gets_its_answer(void **state) {
     }
 }
 
+static void a_finding_takes_only_the_cases_since_its_time(void **state) {
+    const json_t *all = json_object_get(vectors, "checks");
+    const struct credimus_check *check = &audit.check;
+    size_t judged = 0, split = 0;
+    (void)state;
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const json_t *one = json_array_get(all, i);
+        struct credimus_immediate whole, last, none;
+        if (checks_judge(one, CREDIMUS_CHECKED_TABLE) != CREDIMUS_HOLDS) continue;
+        const size_t size = credimus_check_repeat_size(check);
+        void *memory = malloc(size + 1);
+        const int answer = credimus_check_since(check, check->oldest_s, memory, size, &whole);
+        assert_int_equal(answer, credimus_check_repeat(check, memory, size));
+        if (answer == CREDIMUS_HOLDS) {
+            assert_memory_equal(&whole, &check->immediate, offsetof(struct credimus_immediate, finding));
+            assert_int_equal(whole.finding == CREDIMUS_FINDING_BROKEN,
+                             check->immediate.finding == CREDIMUS_FINDING_BROKEN);
+            assert_int_equal(credimus_check_since(check, check->newest_s, memory, size, &last), CREDIMUS_HOLDS);
+            assert_int_equal(credimus_check_since(check, check->newest_s + 1, memory, size, &none), CREDIMUS_HOLDS);
+            assert_int_equal(none.decided + none.wrong + none.blank, 0);
+            assert_int_equal(none.finding, CREDIMUS_FINDING_UNCLEAR);
+            assert_int_equal(credimus_check_since(check, 0, memory, size - 1, &none), CREDIMUS_MISUSE);
+            assert_int_equal(credimus_check_since(check, 0, memory, size, NULL), CREDIMUS_MISUSE);
+            split += last.decided < whole.decided;
+            judged += whole.decided > 0;
+        }
+        free(memory);
+    }
+    assert_true(judged > 0 && split > 0);
+}
+
 static void no_released_function_passes_a_spot_check(void **state) {
     const json_t *one = json_array_get(json_object_get(vectors, "checks"), 0);
     const uint8_t *file = (const uint8_t *)checks_text(one, "file");
@@ -96,6 +127,7 @@ static void late_ballots_fit_their_memory(void **state) {
 int main(int count, char **arguments) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_spot_check_gets_its_answer),
+        cmocka_unit_test(a_finding_takes_only_the_cases_since_its_time),
         cmocka_unit_test(no_released_function_passes_a_spot_check),
         cmocka_unit_test(late_ballots_fit_their_memory),
     };
