@@ -346,10 +346,10 @@ class Claim:
     belief: list[Any] = field(default_factory=list)
     topic: Topic | None = None
     subject: str | None = None
-    author: str | None = None
     entries: dict[str, Entry] = field(default_factory=dict)  # all of a list, or those that are shown
     caseload: list[int] | None = None  # pending, lapsed, and sealed after a table
     late: list[Any] | None = None  # each roll call's number of ballots, and how many may lack late ones
+    author: str | None = None
 
     @property
     def height(self) -> int:

@@ -54,7 +54,7 @@ pageTest('number then its value, readings, range and margin', async (page) => {
 pageTest('markup and impossible times from strangers then text and nothing else', async (page) => {
   await edit(page, 'questions/*/evidence?*', ({ evidence }) => evidence.forEach((report) => (report.wall_us = 2 ** 64)));
   await load(page, linkTo('hostile'));
-  await see(page, '#reports', '<script>alert(1)</script>an impossible time');
+  await see(page, '#reports', '<script>alert(1)</script>Check its proofan impossible time');
   assert.equal(await page.locator('h1').textContent(), world.hostile.replace('\u202e', '\ufffd'));
   assert.equal(await count(page, 'main :is(img, script, b)'), 0);
 });

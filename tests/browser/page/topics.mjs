@@ -67,7 +67,7 @@ pageTest('an address shows the network that lists it, with content as text, and 
   await seeTexts(page, '.account pre', [NOTE, NOTE, NOTE]);
   await press(page, /^Show \d+ replaced/);
   await see(page, '.account', 'm2malicious by 4.1 to 1 Replaced');
-  assert.equal(await count(page, 'main script, .account td button'), 0);
+  assert.equal(await count(page, 'main script, .account td button:not(:text-is("Check its proof"))'), 0);
   await page.locator('#field-observation').fill('scan');
   await page.locator('#tell').getByLabel('malicious', { exact: true }).check();
   await press(page, 'Add evidence');
