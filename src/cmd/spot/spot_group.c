@@ -162,8 +162,9 @@ static void spot_group_remark(struct spot_texts *remarks, const struct group_che
                 100.0 * immediate->high / CHECK_ONE, immediate->one_in, check_finding_name(immediate->finding)));
     if (check->left_out + check->skipped > 0)
         spot_texts_add(remarks, json_sprintf("The table lacks %" PRIu64 " cases that had no quorum, and %" PRIu64
-                                             " that were too old or from before a successor.",
-                                             check->left_out, check->skipped));
+                                             " that were too old%s.",
+                                             check->left_out, check->skipped,
+                                             check->skipped > 0 ? " or from before a successor" : ""));
     if (history->lapsed > 0)
         spot_texts_add(remarks,
                        json_sprintf("%" PRIu64 " of this jury's %" PRIu64 " spot checks lapsed, with %" PRIu64
