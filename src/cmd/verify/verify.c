@@ -3,7 +3,9 @@
 #include "cmd/verify/verify.h"
 
 #include <inttypes.h>
+#include <limits.h>
 #include <math.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -304,19 +306,32 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
         (void)snprintf(ret_text, bytes, "%s", verify_step_fault(step));
 }
 
+enum { VERIFY_SHORTFALL_BYTES = TITLE_BYTES_MAX + SUBJECT_BYTES_MAX + 256 };
+
+/* Refuses a valid certificate. The format gives the clause that says what it fails. */
+__attribute__((format(printf, 3, 4))) static int verify_not_as_asked(const struct invocation *invocation,
+                                                                     enum status status, const char *format, ...) {
+    char clause[PATH_MAX + VERIFY_SHORTFALL_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(clause, sizeof clause, format, arguments);
+    va_end(arguments);
+    (void)command_refuse(invocation, status_name(status), "NOT AS ASKED %s: valid, but %s", invocation->arguments[0],
+                         clause);
+    return VERIFY_UNEXPECTED;
+}
+
 /* A failed check leaves no result, so a valid certificate is read again without the requirements. */
 static int verify_refuse(const struct invocation *invocation, struct verify_case *file, struct slice certificate,
                          enum verify_step step, enum status status) {
     const struct verify_policy lenient = {.pinned = file->policy.pinned, .wanted = WANTED_VALID};
-    char shortfall[TITLE_BYTES_MAX + SUBJECT_BYTES_MAX + 256];
+    char shortfall[VERIFY_SHORTFALL_BYTES];
     enum verify_step last;
     if (!verify_step_is_policy(step)) return verify_refuse_invalid(invocation, file, certificate, step, status);
     MUST(verify_certificate(certificate, &file->trusting.genesis, &lenient, file->scratch, sizeof file->scratch,
                             &file->result, &last));
     verify_put_shortfall(invocation, file, step, shortfall, sizeof shortfall);
-    (void)command_refuse(invocation, status_name(status), "NOT AS ASKED %s: valid, but %s", invocation->arguments[0],
-                         shortfall);
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(invocation, status, "%s", shortfall);
 }
 
 /* Titles are compared byte by byte, so that another question's certificate can't pass. */
@@ -326,10 +341,8 @@ static int check_title(const struct invocation *invocation, const struct verify_
     if (wanted == NULL) return COMMAND_DONE;
     if (!file->result.is_calibration) (void)shown_text(file->result.belief.title, title, sizeof title);
     if (!file->result.is_calibration && strcmp(title, wanted) == 0) return COMMAND_DONE;
-    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but it is about: %s",
-                         invocation->arguments[0],
-                         file->result.is_calibration ? "the calibration of a family" : title);
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "it is about: %s",
+                               file->result.is_calibration ? "the calibration of a family" : title);
 }
 
 /* A certificate from the future would pass for fresh until that day. */
@@ -338,12 +351,10 @@ static int verify_check_future(const struct invocation *invocation, const struct
     uint64_t now_us = command_wall_us();
     if (!option_given(invocation, OPTION_MAX_AGE) || result->as_of_us <= now_us + (uint64_t)CLOCK_GUARD_STEP_US)
         return COMMAND_DONE;
-    (void)command_refuse(
-        invocation, status_name(STATUS_CLOCK_AHEAD),
-        "NOT AS ASKED %s: valid, but from the future, so its age is unknown: it dates from %s, and this machine's clock shows %s",
-        invocation->arguments[0], rfc3339_put(result->as_of_us, RFC3339_MICROS, date),
-        rfc3339_put(now_us, RFC3339_SECONDS, now));
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(
+        invocation, STATUS_CLOCK_AHEAD,
+        "from the future, so its age is unknown: it dates from %s, and this machine's clock shows %s",
+        rfc3339_put(result->as_of_us, RFC3339_MICROS, date), rfc3339_put(now_us, RFC3339_SECONDS, now));
 }
 
 /* Every other spelling is absent even from a list that has the subject, and a reader would take the one for the other. */
@@ -353,12 +364,10 @@ static int verify_check_spelling(const struct invocation *invocation, const stru
     if (result->claim != CLAIM_ABSENCE) return COMMAND_DONE;
     subject_of(result->subject, &subject);
     if (slice_equal(subject_text(&subject), result->subject)) return COMMAND_DONE;
-    (void)command_refuse(
-        invocation, status_name(STATUS_WRONG_OUTCOME),
-        "NOT AS ASKED %s: valid, but it is about the spelling \"%s\", which no list has; it says nothing about %s",
-        invocation->arguments[0], shown_text(result->subject, text, sizeof text),
-        shown_text(subject_text(&subject), canonical, sizeof canonical));
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME,
+                               "it is about the spelling \"%s\", which no list has; it says nothing about %s",
+                               shown_text(result->subject, text, sizeof text),
+                               shown_text(subject_text(&subject), canonical, sizeof canonical));
 }
 
 static int verify_write_list(struct verify_case *file) {
@@ -391,10 +400,7 @@ static enum status verify_judge_as_given(struct verify_case *file, struct slice 
 static int verify_check_case(const struct invocation *invocation, const struct verify_result *result,
                              const char *subject) {
     if (subject == NULL || table_view_has(result, subject)) return COMMAND_DONE;
-    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME),
-                         "NOT AS ASKED %s: valid, but it has no case with exactly that subject",
-                         invocation->arguments[0]);
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "it has no case with exactly that subject");
 }
 
 static int verify_check_report(const struct invocation *invocation, struct verify_case *file) {
@@ -423,9 +429,7 @@ static int verify_check_report(const struct invocation *invocation, struct verif
         name = path;
     }
     if (flaw == NULL) return COMMAND_DONE;
-    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but %s%s",
-                         invocation->arguments[0], flaw, name);
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "%s%s", flaw, name);
 }
 
 static bool verify_wants_whole(const struct invocation *invocation) {
@@ -450,9 +454,7 @@ static int verify_check_checker_and_gaps(const struct invocation *invocation, co
                        check.left_out, check.skipped, lapsed, file->max_missing);
     else
         return COMMAND_DONE;
-    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but %s",
-                         invocation->arguments[0], flaw);
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "%s", flaw);
 }
 
 /* Whoever serves a table chooses its end, and can take its count off. */
@@ -470,9 +472,7 @@ static int verify_check_whole(const struct invocation *invocation, const struct 
                        table->pending, table->lapsed, file->max_missing);
     else if (table->is_counted)
         return COMMAND_DONE;
-    (void)command_refuse(invocation, status_name(STATUS_MISSING), "NOT AS ASKED %s: valid, but %s",
-                         invocation->arguments[0], flaw);
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(invocation, STATUS_MISSING, "%s", flaw);
 }
 
 /* A belief may have its subject as the asker spelled it. An absence counts only for the canonical spelling, because
@@ -567,9 +567,7 @@ static int verify_check_recent(const struct invocation *invocation, const struct
         flaw = recent_check_flaw(recent, &table->result.table.jury, &check->result, room);
     free(table);
     if (flaw == NULL) return code;
-    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but %s",
-                         invocation->arguments[0], flaw);
-    return VERIFY_UNEXPECTED;
+    return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "%s", flaw);
 }
 
 /* Of a valid certificate. */
