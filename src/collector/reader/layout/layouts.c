@@ -290,12 +290,15 @@ void layouts_note_vote(const struct evidence_row *row, const struct upload_readi
 
 void layouts_note_abstention(const struct upload_reading *reading, struct slice word) {
     if (reading->layouts == NULL) return;
-    json_t *words = reading->layouts->abstentions,
-           *count = json_object_getn(words, (const char *)word.data, word.bytes);
+    /* Jansson 2.13, as in Ubuntu 22.04, takes only keys that end with a NUL. */
+    char *key = strndup(word.bytes > 0 ? (const char *)word.data : "", word.bytes);
+    CHECK(key != NULL);
+    json_t *words = reading->layouts->abstentions, *count = json_object_get(words, key);
     if (count != NULL)
         MUST(json_integer_set(count, json_integer_value(count) + 1));
     else if (json_object_size(words) < LAYOUTS_ABSTENTIONS_MAX)
-        (void)json_object_setn_new(words, (const char *)word.data, word.bytes, json_integer(1));
+        (void)json_object_set_new(words, key, json_integer(1));
+    free(key);
 }
 
 json_t *layouts_save(const struct layouts *layouts, const struct guide *guide) {
