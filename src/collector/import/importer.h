@@ -36,6 +36,7 @@ struct importer {
     bool is_json;            /* results are JSON, and notes that they hold are left out */
     bool is_exact;           /* files that are only read are read as for a topic without covers */
     bool reads_workbooks;    /* not for lists, whose colours, notes and footers may say what no cell does */
+    const char *sheet;       /* the name of the sheet to read in the next workbooks; NULL: the only filled one */
     struct guide guide;      /* for every file that is read */
     struct layouts *layouts; /* for every file of votes (reader/layout/layouts.h); may be NULL */
     struct import_error error;

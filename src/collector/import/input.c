@@ -80,9 +80,9 @@ static enum status input_read(struct importer *importer, const char *path, struc
         return importer_fail(importer, error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, "%s: %s", input->name,
                              strerror(error));
     char *sheet = NULL;
-    enum status status = importer->reads_workbooks
-                             ? workbook_read(slice_of(input->text, input->bytes), &sheet, &input->bytes, &blame)
-                             : STATUS_NOT_FOUND;
+    enum status status = importer->reads_workbooks ? workbook_read(slice_of(input->text, input->bytes),
+                                                                   importer->sheet, &sheet, &input->bytes, &blame)
+                                                   : STATUS_NOT_FOUND;
     input->is_workbook = status == STATUS_OK;
     if (input->is_workbook) {
         free(input->text);

@@ -5,6 +5,7 @@
 #include <malloc.h>
 #include <math.h>
 #include <stdio.h>
+#include <strings.h>
 #include <time.h>
 #include <zip.h>
 
@@ -335,7 +336,7 @@ static enum status workbook_read_part(struct workbook *book, const char *path) {
     return book->status;
 }
 
-static enum status workbook_read_sheets(struct workbook *book) {
+static enum status workbook_read_sheets(struct workbook *book, const char *wanted) {
     static const char *const settings[] = {"/styles", "/sharedStrings"};
     struct names filled = {""};
     uint32_t count = 0;
@@ -350,11 +351,14 @@ static enum status workbook_read_sheets(struct workbook *book) {
     book->count = 0;
     for (void *at = json_object_iter(book->sheets); at != NULL; at = json_object_iter_next(book->sheets, at)) {
         const size_t before = book->count;
+        if (wanted != NULL && strcasecmp(wanted, json_string_value(json_object_iter_value(at))) != 0) continue;
         TRY(workbook_read_part(book, json_string_value(json_object_get(book->parts, json_object_iter_key(at)))));
         if (book->count > before)
             (void)names_add(&filled, slice_of_text(json_string_value(json_object_iter_value(at))));
         count += book->count > before;
     }
+    if (count == 0 && wanted != NULL)
+        return blame_line(book->blame, 0, STATUS_MISSING, "the workbook has no filled sheet named \"%s\"", wanted);
     if (count == 0) return blame_line(book->blame, 0, STATUS_MISSING, "the workbook has no filled sheet");
     return count == 1 ? STATUS_OK
                       : blame_line(book->blame, 0, STATUS_TOO_MANY,
@@ -409,7 +413,8 @@ static enum status workbook_write(struct workbook *book, char **ret_text, size_t
     return STATUS_OK;
 }
 
-enum status workbook_read(struct slice file, char **ret_text, size_t *ret_bytes, struct blame *ret_blame) {
+enum status workbook_read(struct slice file, const char *sheet, char **ret_text, size_t *ret_bytes,
+                          struct blame *ret_blame) {
     if (file.bytes < 4 || memcmp(file.data, "PK\x03\x04", 4) != 0) return STATUS_NOT_FOUND;
     zip_source_t *source = zip_source_buffer_create(file.data, file.bytes, 0, NULL);
     struct workbook *book = calloc(1, sizeof *book);
@@ -419,7 +424,7 @@ enum status workbook_read(struct slice file, char **ret_text, size_t *ret_bytes,
     book->parts = json_object();
     book->sheets = json_object();
     enum status status = book->archive != NULL && zip_name_locate(book->archive, WORKBOOK_MAIN, 0) >= 0
-                             ? workbook_read_sheets(book)
+                             ? workbook_read_sheets(book, sheet)
                              : STATUS_NOT_FOUND;
     if (status == STATUS_OK && book->count > 0) status = workbook_write(book, ret_text, ret_bytes);
     if (book->archive != NULL)
