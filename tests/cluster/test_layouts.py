@@ -15,7 +15,7 @@ from typing import Any
 
 from blocklists import CREDIMUS
 from cluster import dice
-from workbooks import Sheet, packed, parts_of, workbook
+from workbooks import Sheet, edited, packed, parts_of, uncomputed, workbook
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "oracle"))
 import spot_check as oracle
@@ -308,6 +308,15 @@ class Containers(Files):
             rich: "a&b",
             'Zoë, "Z"': 'Zoë, "Z"',
             "a_x005F_x0041_b_x000D_": "a_x0041_b",
+            b"><v>1.1000000000000001</v>": "1.1",
+            b"><v>-7.0000000000000007E-2</v>": "-0.07",
+            b"><v>0.30000000000000004</v>": "0.30000000000000004",
+            b"><v>3.0</v><is><t>3.</t></is>": "3.",
+            b' s="3"><v>43831</v>': "2020-01-01 00:00:00",
+            b' s="3"><v>43831.25</v>': "2020-01-01 06:00:00",
+            b' s="4"><v>43832</v>': "2020-01-02T00:00:00",
+            b' s="5"><v>43833</v>': "2020-01-03",
+            b' s="6"><v>0.75</v>': "18:00:00",
         }
         rows = [["Monday"], [], ["id", "note", "ann", "bob"], *([it, "", True, "yes"] for it in ids)]
         (self.folder / "a").write_bytes(workbook([], rows))
@@ -316,7 +325,24 @@ class Containers(Files):
             dict.fromkeys(ids.values(), "yes"),
         )
 
+    def test_a_workbook_is_read_as_its_user_sees_it(self) -> None:
+        days = [b' s="3"><v>43831</v>', "", "", b' s="3"><v>43832</v>', "", ""]
+        votes = ["cat", "cat", b' t="e"><f>Z9</f><v>#REF!</v>', "dog", b' t="e"><v>#FIELD!</v>', "dog"]
+        rows = [("id", "worker", "label"), *zip(days, ["ann", "bob", "cy"] * 2, votes, strict=True)]
+        parts = parts_of([["cat"], [b"><f>A1</f>"]], rows)
+        parts = edited(parts, "workbook", 'name="Sheet1"', 'name="Sheet1" state="hidden"')
+        merged = '</sheetData><mergeCells><mergeCell ref="A2:A4"/><mergeCell ref="A5:A7"/></mergeCells>'
+        parts = edited(parts, "Sheet2", "</sheetData>", merged)
+        moved = {name.replace("xl/", "a/").replace("workbook", "b"): text for name, text in parts.items()}
+        moved["_rels/.rels"] = '<a><Relationship Id="a" Type="a/officeDocument" Target="a/b.xml"/></a>'
+        for book in parts, moved:
+            (self.folder / "a").write_bytes(packed(book))
+            outcomes = self.outcomes("combine a --min-contributors 2")
+            self.assertEqual(outcomes, {"2020-01-01": "cat", "2020-01-02": "dog"})
+            self.assertNotIn("#", self.call("combine a").stdout)
+
     def test_a_sample_comes_back_as_a_workbook(self) -> None:
+        self.assertIn("holds CSV", self.call("spot-check a b c --draw 60 -o sample.xlsx").stderr)
         self.call("spot-check a b c --draw 60 -o sample")
         head, *rows = csv.reader((self.folder / "sample").read_text().splitlines())
         self.write("sample", [head, *((s, self.truth[s], stamp) for s, _, stamp in rows)], "xlsx")
@@ -329,6 +355,8 @@ class Containers(Files):
             (workbook(rows, rows), r"2 filled sheets \(Sheet1, Sheet2\)"),
             (workbook([]), "no filled sheet"),
             (workbook([*rows, ["y", b"><f>B2</f>"]]), "a:3: a formula"),
+            (workbook([*rows, ["y", b' t="str"><f>B2</f>']]), "a:3: a formula"),
+            (packed(uncomputed(parts_of([*rows, ["y", b"><f>B2</f><v>0</v>"]]))), "a:3: a formula"),
             (workbook([["x" * 1_000_000]] * 300), "more than 256 MiB"),
             (packed(parts_of(rows) | {"xl/Sheet1.xml": " " * (257 << 20)}), "more than 256 MiB"),
             (packed(parts_of(rows) | {"xl/styles.xml": '<!DOCTYPE a [<!ENTITY b "c">]><a>&b;</a>'}), "damaged"),
@@ -340,6 +368,7 @@ class Containers(Files):
             self.refuses(JURY, cause)
         self.write("a", [["ip"], ["192.0.2.1"]], "xlsx")
         self.refuses("combine a b --kind list", "save the sheet as CSV")
+        self.refuses("combine a b", "--column vote=")
 
     def test_a_batch_of_mechanical_turk_needs_no_option(self) -> None:
         head = "HITId,HITTypeId,AssignmentId,WorkerId,AssignmentStatus,"

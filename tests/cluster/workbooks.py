@@ -8,8 +8,10 @@ from xml.sax.saxutils import escape
 
 Sheet = Sequence[Sequence[object]]
 STYLES = (
-    '<styleSheet><numFmts><numFmt numFmtId="164" formatCode="000"/></numFmts><cellStyleXfs><xf numFmtId="14"/>'
-    '</cellStyleXfs><cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/></cellXfs></styleSheet>'
+    '<styleSheet><numFmts><numFmt numFmtId="164" formatCode="000"/>'
+    r'<numFmt numFmtId="165" formatCode="yyyy\-mm\-dd\Thh:mm:ss"/></numFmts><cellStyleXfs><xf numFmtId="14"/>'
+    '</cellStyleXfs><cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/>'
+    '<xf numFmtId="22"/><xf numFmtId="165"/><xf numFmtId="31"/><xf numFmtId="21"/></cellXfs></styleSheet>'
 )
 
 
@@ -38,9 +40,19 @@ def parts_of(*sheets: Sheet) -> dict[str, str]:
     related = "".join(f'<Relationship Id="{it}" Type="relationships/{it}" Target="{it}.xml"/>' for it in parts)
     return {
         "xl/_rels/workbook.xml.rels": f"<Relationships>{related}</Relationships>",
-        "xl/workbook.xml": f"<workbook><sheets>{named}</sheets></workbook>",
+        "xl/workbook.xml": f'<workbook xmlns:r="relationships"><sheets>{named}</sheets></workbook>',
         **{f"xl/{name}.xml": text for name, text in parts.items()},
     }
+
+
+def edited(parts: dict[str, str], name: str, old: str, new: str) -> dict[str, str]:
+    assert old in parts[f"xl/{name}.xml"], old
+    return parts | {f"xl/{name}.xml": parts[f"xl/{name}.xml"].replace(old, new)}
+
+
+def uncomputed(parts: dict[str, str]) -> dict[str, str]:
+    """As XlsxWriter marks it."""
+    return edited(parts, "workbook", "</sheets>", '</sheets><calcPr fullCalcOnLoad="1"/>')
 
 
 def packed(parts: dict[str, str]) -> bytes:

@@ -216,7 +216,8 @@ static const struct combine_kind *combine_find_kind(const struct engine_run *run
     json_t *topic = upload_guess_topic(slice_of(first->text, first->bytes), guide);
     size_t found = topic == NULL ? 0 : json_object_get(topic, "hypotheses") != NULL ? 1 : 2;
     json_decref(topic);
-    /* One file can't be lists, and reading it as votes names the fault. */
+    /* Neither a workbook nor one file can be lists, and reading it as votes names the fault. */
+    if (found == 0 && first->is_workbook) found = 1;
     if (found == 0 && run->invocation->arguments_count == 1 && upload_is_broken(slice_of(first->text, first->bytes)))
         found = 1;
     return &combine_kinds[found];

@@ -44,8 +44,14 @@ enum status spot_spare_file(struct spot_job *job, const char *path, const char *
 }
 
 enum status spot_spare_answers(struct spot_job *job) {
-    for (int file = 0; file < SPOT_FILE_SAMPLE; file++)
-        TRY(spot_spare_file(job, job->paths.of[file], spot_option_of(file)));
+    for (int file = 0; file < SPOT_FILE_SAMPLE; file++) {
+        const char *path = job->paths.of[file], *ending = path != NULL ? strrchr(path, '.') : NULL;
+        TRY(spot_spare_file(job, path, spot_option_of(file)));
+        if (ending != NULL && file != SPOT_FILE_REPORT && scan_is(slice_of_text(ending), ".xlsx .XLSX .xls .ods"))
+            known_warn(job->warnings,
+                       "%s holds CSV, which a spreadsheet may not open under that name. Rename it to end in .csv",
+                       path);
+    }
     return STATUS_OK;
 }
 

@@ -50,7 +50,8 @@ enum column_role meaning_role_in_log(struct slice name) {
 
 bool meaning_is_blank(struct slice value) {
     return scan_trim(value).bytes == 0 ||
-           words_are(value, "-|--|\xe2\x80\x93|\xe2\x80\x94|n/a|#n/a|na|null|nil|none|nan|?|[]|{}");
+           words_are(value, "-|--|\xe2\x80\x93|\xe2\x80\x94|n/a|#n/a|na|null|nil|none|nan|?|[]|{}") ||
+           (value.data[0] == '#' && words_are(value, "#ref!|#value!|#div/0!|#name?|#num!|#null!|#spill!|#calc!"));
 }
 
 bool meaning_abstains(struct slice value) {
