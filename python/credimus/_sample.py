@@ -3,16 +3,19 @@
 import csv
 import io
 import re
+import warnings
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, InitVar, dataclass
 from importlib import import_module
 from pathlib import Path
 from typing import Any
+from zipfile import is_zipfile
 
 from ._arrays import is_missing
 from ._connection import FilePath
 from ._labels import columns_of, fields_of, labelled, some, text_of
 from ._library import library
+from ._workbook import as_csv
 
 _COLUMNS = ["subject", "truth", "draw"]
 _TITLES_MAX = 100  # lines above the header
@@ -42,16 +45,28 @@ def _cells_of(column: object, subjects: list[Any], cases: list[int], rows: int |
     return [found[subject] for subject in wanted]
 
 
+class _Origin:
+    """What the sheet must know of the table. These are no fields, so `asdict` and `astuple` leave them out."""
+
+    _index_names: Any = ()
+    _hidden: Any = ()
+    _rows: Any = None
+
+
 @dataclass(frozen=True, repr=False)
-class _ToAnswer:
+class _ToAnswer(_Origin):
     """Cases for a person."""
 
     subjects: list[Any]
     cases: list[int]
     draw: str
-    _index_names: tuple[Any, ...] = field(default=(), kw_only=True, compare=False)
-    _hidden: tuple[str, ...] = field(default=(), kw_only=True, compare=False)
-    _rows: int | None = field(default=None, kw_only=True, compare=False)
+    _: KW_ONLY
+    _index_names: InitVar[tuple[Any, ...]] = ()
+    _hidden: InitVar[tuple[str, ...]] = ()
+    _rows: InitVar[int | None] = None
+
+    def __post_init__(self, _index_names: tuple[Any, ...], _hidden: tuple[str, ...], _rows: int | None) -> None:
+        vars(self).update(_index_names=_index_names, _hidden=_hidden, _rows=_rows)
 
     def __len__(self) -> int:
         return len(self.cases)
@@ -75,6 +90,8 @@ class _ToAnswer:
         encoding = "utf-8" if text.isascii() else "utf-8-sig"
         with open(path, "w" if _is_blank(path, shown) else "x", encoding=encoding, newline="") as file:
             file.write(text)
+        if Path(path).suffix.lower() in (".xlsx", ".xls", ".ods"):
+            warnings.warn(f"{path} holds CSV; for a spreadsheet, rename it to end in .csv", stacklevel=2)
 
     def _shown(self, show: Any) -> dict[str, list[Any]]:
         if show is None:
@@ -132,8 +149,9 @@ def _text_cell(cell: object) -> str:
 
 
 def _is_blank(path: FilePath, shown: Collection[str]) -> bool:
+    """A workbook may hold more than its cells."""
     try:
-        return all(sum(map(bool, row)) <= 2 and not row[1] for row in _rows(path, shown))
+        return not is_zipfile(path) and all(sum(map(bool, row)) <= 2 and not row[1] for row in _rows(path, shown))
     except (OSError, ValueError):
         return False
 
@@ -141,6 +159,7 @@ def _is_blank(path: FilePath, shown: Collection[str]) -> bool:
 def _rows(path: FilePath, shown: Collection[str] = ()) -> list[list[str]]:
     """Each with the sample's own columns first, and without the shown ones."""
     data = Path(path).read_bytes()
+    data = as_csv(data, path) if data.startswith(b"PK\3\4") else data
     csv.field_size_limit(max(csv.field_size_limit(), len(data)))  # a shown text can be long
     try:
         text = data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")

@@ -208,6 +208,8 @@ class SpotCheck:
         ValueError: Lengths or labels don't match. The message names them.
     """
 
+    _base_rates: Iterable[Any] | None = None  # pickles of 0.7.0 lack it
+
     def __init__(
         self,
         models: Iterable[Any],

@@ -37,9 +37,10 @@ _ABSTAINING = re.compile(
     r"|-1|--?|[\u2013\u2014?]|\[\]|\{\}|#?n/a|na|null|nil|none|nan|skip(ped)?|unknown|abstain\w*|abstention|unsure"
     r"|uncertain|unclear|undecided|undetermined|inconclusive|pending|tie|no.?(vote|answer|data|opinion)"
     r"|not.?(sure|applicable)|unavailable|unrated|refused|partial|err(or|ored)?|failed|failure|faulty?|timeout"
-    r"|timed.?out|crashed|invalid|aborted|cancel\w*|missing",
+    r"|timed.?out|crashed|invalid|aborted|cancel\w*|missing|#(ref|value|div/0|num|null|spill|calc)!|#name\?",
     re.IGNORECASE,
 )
+_NUMBERED = re.compile(r"(label|class)[ _]?\d+", re.IGNORECASE)
 _NAMELESS = re.compile(r"[01yp]|prob\w*|score|logit|pred\w*|label", re.IGNORECASE)
 
 
@@ -205,6 +206,19 @@ def _guesses(
     return Guesses(answers, array("d", [round(gap, 6) for gap in gaps]) if gaps and sureness is not None else gaps)
 
 
+def _settle_numbered(outputs: Mapping[str, Output | Ballots], classes: Names) -> None:
+    """A score called label_0 is for the class 0, unless label_2 beside it shows that they number models."""
+    lone = [it for it in outputs.values() if isinstance(it, Output) and is_lone(it, classes, None)]
+    numbered = [it for it in lone if isinstance(it.name, str) and _NUMBERED.fullmatch(it.name)]
+    coded = [it for it in numbered if it.name not in classes.texts and classes.find(it.name) is not None]
+    if any(classes.find(it.name) is None for it in numbered):
+        for output in coded:
+            output.name = None
+    elif len({classes.find(it.name) for it in coded}) > 1:
+        names = some(dict.fromkeys(it.name for it in coded))
+        warnings.warn(f"the scores {names} count for those classes; if that numbers models, rename them", stacklevel=4)
+
+
 def _unlike_a_file(output: Output, guesses: Guesses, has_sureness: bool) -> str | None:
     """Why the command would have other votes from the same table, and so refuse this sample."""
     if output.index is not None and UNREADABLE in guesses.answers:
@@ -217,6 +231,10 @@ def _unlike_a_file(output: Output, guesses: Guesses, has_sureness: bool) -> str 
 
 class Votes:
     """A copy of what all members said. `given` has the subjects as they came, and `subjects` as text."""
+
+    # Pickles of earlier releases lack these.
+    index_names: tuple[Any, ...] = ()
+    given_classes: tuple[Any, ...] = ()
 
     def __init__(
         self,
@@ -254,6 +272,7 @@ class Votes:
                 f"the columns {some(scores)} seem to be one model's scores for each class, not several members' for "
                 f"{some(column)}; give that table in a list, without columns="
             )
+        _settle_numbered(outputs, self.classes)
         words = {name: _words_of(it) for name, it in outputs.items()}
         self.given_classes = _as_given(self.classes, [*(named or ()), *chain(*words.values())])
         self.members: dict[str, Guesses] = {}

@@ -9,6 +9,7 @@ test('python claims', find_program('python3'), args: files('installed.py', 'test
 foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'doubts': 'pandas,pyarrow',
     'sklearn': 'lightgbm,pandas,scikit-learn,xgboost-cpu',
     'spot_check': 'pandas,polars,scikit-learn',
+    'pickles': 'pandas,scikit-learn',
     'group_check': 'pandas',
     'notebook': 'pandas,scikit-learn',
     'spot_report': 'pandas,polars,scikit-learn',
