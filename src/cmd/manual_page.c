@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -33,8 +34,24 @@ bool manual_page_parse(int count, char **words, struct manual_page *ret_page) {
     return true;
 }
 
+/* A minimised system's `man` prints an apology whatever it is asked, and succeeds. A real one names the page's file, or fails. */
+static bool manual_page_is_minimised(void) {
+    char said[PATH_MAX] = "";
+    FILE *man = popen("man -w credimus 2>/dev/null", "re"); // NOLINT(cert-env33-c): the command is a constant.
+    if (man == NULL) return false;
+    if (fgets(said, sizeof said, man) != NULL) said[strcspn(said, "\n")] = '\0';
+    while (fgetc(man) != EOF) continue;
+    return pclose(man) == 0 && access(said, F_OK) != 0;
+}
+
 static int manual_page_ask_man(const struct manual_page *page) {
     const char section[] = {page->section, '\0'};
+    if (manual_page_is_minimised()) {
+        (void)fputs(
+            "credimus: this system's `man` is minimised, and shows no pages. Run `unminimize`, or use the wheel, which brings its own; `credimus COMMAND --help` has the options\n",
+            stderr);
+        return COMMAND_REFUSED;
+    }
     (void)signal(SIGPIPE, SIG_DFL);
     (void)execlp("man", "man", page->section != 0 ? section : "--", page->name, (char *)NULL);
     (void)fprintf(stderr, "credimus: only the wheel shows its pages without `man`, which can't be run: %s\n",

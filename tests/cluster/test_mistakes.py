@@ -184,6 +184,18 @@ def check_corrected(cluster: Cluster, names: dict[str, str]) -> None:
             assert names["question"] in subprocess.check_output(command, text=True, timeout=WATCHDOG_S), (shell, line)
 
 
+def check_stub_of_man(cluster: Cluster) -> None:
+    """A minimised system's apology is no manual page."""
+    stub = pathlib.Path("stub/man").absolute()
+    stub.parent.mkdir()
+    for script, status in ("echo This system has been minimized", 1), (f"echo {stub}", 0):
+        stub.write_text(f"#!/bin/sh\n{script}\n")
+        stub.chmod(0o755)
+        command = [cluster.binary, "help", "credimus-tables"]
+        done = subprocess.run(command, env={"PATH": str(stub.parent)}, capture_output=True, text=True, check=False)
+        assert (done.returncode, "is minimised" in done.stderr) == (status, bool(status)), done
+
+
 def main() -> None:
     with Cluster(4) as cluster, contextlib.chdir(cluster.directory):
         running, stopped = cluster.members[0], cluster.members[3]
@@ -197,6 +209,7 @@ def main() -> None:
         cluster.run("certificate", "m0", "Rain", "-o", "rain.cert")
         check_refusals(cluster, names)
         check_corrected(cluster, names)
+        check_stub_of_man(cluster)
 
 
 main()
