@@ -236,6 +236,7 @@ lint: ## run all static checks: both compilers' warnings, formatting, clang-tidy
 	$(WITH_CLANG)
 	@scripts/lint-floors $(BUILD)-gcc
 	@scripts/lint-verifier $(BUILD)-gcc
+	@scripts/lint-imports $(BUILD)-gcc
 	@test "$(TIDY)" = no || scripts/lint-tidy $(BUILD)-clang
 	@scripts/lint-openapi $(BUILD)-clang
 	@echo "lint: nothing to complain about"

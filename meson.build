@@ -78,12 +78,13 @@ threads = dependency('threads')
 # The floors, from the ground up (docs/ARCHITECTURE.md). A room declares <room>_dep.
 subdir('src')
 program_dir = get_option('bindir')
+wheel_dep = declare_dependency()
 if get_option('python')
   subdir('python')
   program_dir = python_installation.get_install_dir() / 'credimus' / 'bin'
 endif
 # Declared here so that it lands at the top of the build folder.
-credimus = executable('credimus', cmd_sources, include_directories: source_root, dependencies: [cmd_dep],
+credimus = executable('credimus', cmd_sources, include_directories: source_root, dependencies: [cmd_dep, wheel_dep],
   c_args: version_argument, install: true, install_dir: program_dir)
 manual = executable('credimus-manual', 'src/cmd/manual.c', include_directories: source_root, dependencies: [cmd_dep],
   c_args: version_argument)

@@ -31,14 +31,14 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # some tests build earlier releases
           persist-credentials: false
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: logs
           path: build-gcc/meson-logs
@@ -54,7 +54,7 @@ jobs:
         target: [seeds, sim]
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - run: make ${{ matrix.target }}
