@@ -654,6 +654,54 @@ tests:
               summary: "a jury of a goes unchecked"
               description: >-
                 Cases have waited for a spot check for longer than one may take, and no checker has opened it.
+  - name: a computes another result of a spot check, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="check_differs"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="check_differs"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusSpotCheckDiffers
+        exp_alerts:
+          - exp_labels: {severity: "critical", instance: "a", job: "credimus", cause: "check_differs"}
+            exp_annotations:
+              summary: "a computes another result of a spot check"
+              description: >-
+                Either that machine is faulty, or a third of the members lie. Verify the check's certificate with its ballots on another machine.
+  - name: a spot check of a lacks its ballots, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="check_no_ballots"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="check_no_ballots"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusSpotCheckLacksBallots
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "check_no_ballots"}
+            exp_annotations:
+              summary: "a spot check of a lacks its ballots"
+              description: >-
+                Start any member that may still have them. If they are lost, its checker abandons the check.
+  - name: a jury of a has no checker, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="check_no_checker"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="check_no_checker"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusJuryHasNoChecker
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "check_no_checker"}
+            exp_annotations:
+              summary: "a jury of a has no checker"
+              description: >-
+                No spot check can be opened until a quorum names another checker.
   - name: a votes alone in a jury, but only briefly at b
     interval: 1m
     input_series:

@@ -363,6 +363,33 @@ groups:
           summary: "a jury of {{ $labels.instance }} goes unchecked"
           description: >-
             Cases have waited for a spot check for longer than one may take, and no checker has opened it.
+      - alert: CredimusSpotCheckDiffers
+        expr: credimus_cause{cause="check_differs"} == 1
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} computes another result of a spot check"
+          description: >-
+            Either that machine is faulty, or a third of the members lie. Verify the check's certificate with its ballots on another machine.
+      - alert: CredimusSpotCheckLacksBallots
+        expr: credimus_cause{cause="check_no_ballots"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a spot check of {{ $labels.instance }} lacks its ballots"
+          description: >-
+            Start any member that may still have them. If they are lost, its checker abandons the check.
+      - alert: CredimusJuryHasNoChecker
+        expr: credimus_cause{cause="check_no_checker"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a jury of {{ $labels.instance }} has no checker"
+          description: >-
+            No spot check can be opened until a quorum names another checker.
       - alert: CredimusJurorAlone
         expr: credimus_cause{cause="juror_alone"} == 1
         for: 10m

@@ -36,17 +36,20 @@ def draw(connection: Connection, path: str, size: int | None, timeout: float) ->
     return check
 
 
-def answer(connection: Connection, path: str, check: GroupCheck, truth: object, timeout: float) -> GroupCheck:
+def answer(
+    connection: Connection, path: str, check: GroupCheck, truth: object, timeout: float, doubt: bool
+) -> GroupCheck:
     """For `Member.answer_spot_check`."""
     labels = [None if is_missing(it) or it == "" else it for it in _in_order(truth, check.subjects)]
     places = answers_of(labels, hypotheses_of(check.hypotheses), "truth")
     if max(places) < 0:
         raise ValueError("truth has only blanks, and answers can't be changed; nothing was sent")
     body = {"seed": check.seed, "answers": [check.hypotheses[it] if it >= 0 else None for it in places]}
+    query = {"ack": "committed", "doubt": "true" if doubt else None}
 
     def send(patient: Connection) -> None:
         with suppress(Pending):
-            patient.fetch(f"{path}/{check.number}/answers", {"ack": "committed"}, body)
+            patient.fetch(f"{path}/{check.number}/answers", query, body)
             return
         raise NotYet("the group has not taken the answers yet")
 
@@ -71,6 +74,12 @@ def _in_order(truth: Any, subjects: list[str]) -> list[Any]:
 
 def _history(connection: Connection, path: str) -> GroupChecks:
     return decode(connection.fetch(path, {"limit": 1}), GroupChecks)
+
+
+def abandon(connection: Connection, path: str, number: int) -> GroupCheck:
+    """For `Member.abandon_spot_check`."""
+    connection.fetch(f"{path}/{operator.index(number)}/abandon", {"ack": "committed"}, {})
+    return decode(connection.fetch(f"{path}/{number}", {}), GroupCheck)
 
 
 def _await_stage(connection: Connection, path: str, timeout: float, *stages: str) -> GroupCheck:

@@ -612,7 +612,9 @@ class Member:
         """
         return _checking.draw(self._connection, _checks(topic), size, seconds(timeout))
 
-    def answer_spot_check(self, check: GroupCheck, truth: Iterable[object], *, timeout: Duration = 600) -> GroupCheck:
+    def answer_spot_check(
+        self, check: GroupCheck, truth: Iterable[object], *, timeout: Duration = 600, doubt: bool = False
+    ) -> GroupCheck:
         """Sign the answers to a sample, for good, and wait until the group has certified the table.
 
         Nothing is sent if an answer is missing or is no class: that is a ValueError. After any other error it is safe
@@ -623,8 +625,13 @@ class Member:
             truth: A list in the order of `check.subjects`, or a mapping or Series by subject. None and NaN say that no
                 class fits, which counts as a mistake.
             timeout: How long to wait for the group to take the answers, and then for the table.
+            doubt: Raise Refused, and send nothing, if the answers make nearly every member look wrong.
         """
-        return _checking.answer(self._connection, _checks(check.topic), check, truth, seconds(timeout))
+        return _checking.answer(self._connection, _checks(check.topic), check, truth, seconds(timeout), doubt)
+
+    def abandon_spot_check(self, topic: str, number: int) -> GroupCheck:
+        """Let this member's open spot check lapse, for good, or vote for that if it is another's. Needs rules 12."""
+        return _checking.abandon(self._connection, _checks(topic), number)
 
     def spot_check_certificate(
         self, topic: str, number: int | None = None, *, ballots: bool = False, first_epoch: int | None = None

@@ -53,4 +53,5 @@ def _look_until(connection: Connection, end: float, look: Callable[[Connection],
 
 def _passes(refusal: Refused) -> bool:
     is_busy = refusal.problem.get("status") in (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAILABLE)
-    return is_busy or refusal.error == "UNKNOWN_QUESTION" or refusal.problem.get("spot_check") == "fetching"
+    may_begin = refusal.error == "UNKNOWN_QUESTION" and refusal.problem.get("verdict") != "dropped"
+    return is_busy or may_begin or refusal.problem.get("spot_check") == "fetching"

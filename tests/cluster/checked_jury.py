@@ -77,5 +77,10 @@ class CheckedJury:
         genesis = f"{self.checker.directory}/genesis.json"
         return self.group.run("verify", str(path), "--genesis", genesis, "--topic", self.topic, *options, expect=expect)
 
+    def causes(self, member: Member) -> set[str]:
+        """Of this jury's troubles with its checks."""
+        troubles = member.get("/v1/health")["troubles"]
+        return {it["cause"] for it in troubles if f"in the jury {self.topic}," in it["detail"]}
+
     def rows(self, path: Path) -> list[dict[str, str]]:
         return list(csv.DictReader(self.verify(path, "--spot-check", "--format", "csv").splitlines()))

@@ -35,7 +35,9 @@ foreach name, arguments : {
   'check_effects': [],
   'check_changes': [],
   'check_findings': [],
+  'false_kept': [],
   'group_drift': [],
+  'months': [],
   'check_recovery': [],
   'learn': [],
   'list_meaning': [],
@@ -168,6 +170,11 @@ foreach part : ['series', 'streams', 'secrets', 'outdated', 'leak']
   test('cluster safe_backup ' + part, python, args: [files('test_safe_backup.py'), part, bad_disk], env: cluster_environment,
     suite: 'cluster', depends: credimus)
 endforeach
+
+false_summary = executable('credimus-false-summary', cmd_sources, 'false_summary.c', include_directories: source_root,
+  dependencies: [cmd_dep], c_args: version_argument, link_args: '-Wl,--wrap=group_table_decide')
+test('cluster check_doubts', python, args: [files('test_check_doubts.py'), false_summary], env: cluster_environment, suite: 'cluster',
+  depends: credimus)
 
 no_idle_timeout = shared_module('no_idle_timeout', 'no_idle_timeout.c',
   dependencies: [microhttpd, compiler.find_library('dl', required: false)], override_options: ['b_sanitize=none'])

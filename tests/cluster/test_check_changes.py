@@ -1,12 +1,15 @@
-"""Votes and new keys must not waste a spot check unseen, and a successor must not block the next one."""
+"""Votes, new keys and successors must not waste a spot check, and a hopeless one must not block the next."""
 
 import random
 import signal
 import subprocess
+import time
+from pathlib import Path
 
 from checked_jury import CheckedJury
 from cluster import Cluster, Refused, dice
-from roster import rotate
+from pruned import prune, restart
+from roster import propose, rotate
 
 SURE = [6.0] * 4
 
@@ -33,13 +36,13 @@ def opens(jury: CheckedJury) -> bool:
     return True
 
 
-def no_check_opens_while_a_liar_could_complete_a_vote(group: Cluster, chance: random.Random) -> None:
+def no_check_opens_while_a_liar_could_complete_a_vote(group: Cluster, chance: random.Random, rules: int) -> None:
     jury, voters = CheckedJury(group, "votes"), [it.directory for it in group.members[1:3]]
     for room, vote, withdrawal in (
         ("topic", ["propose", "votes", "--checkers", "m1"], ["vote", "votes", "none"]),
         ("topic", ["end", "votes"], ["vote", "votes", "none"]),
         ("member", ["propose", "remove", "m0"], ["propose", "withdraw"]),
-    ):
+    )[rules >= 12 :]:
         jury.judge(chance, 20, SURE)
         assert not any(warns(group, room, vote[0], voter, *vote[1:]) for voter in voters)
         assert not opens(jury)
@@ -55,22 +58,64 @@ def no_check_opens_while_a_liar_could_complete_a_vote(group: Cluster, chance: ra
     assert "only the immediate verdicts of the jury votes" in warnings(group, "export", voters[0])
 
 
-def a_sample_outlasts_its_checkers_key(group: Cluster, chance: random.Random) -> None:
+def abandon(jury: CheckedJury, member: int, expect: int = 0) -> str:
+    directory = jury.group.members[member].directory
+    return jury.group.run("spot-check", directory, "--topic", jury.topic, "--abandon", expect=expect)
+
+
+def older_rules_let_a_replaced_checkers_check_lapse(group: Cluster, chance: random.Random) -> None:
+    jury = CheckedJury(group, "older")
+    jury.judge(chance, 20, SURE)
+    jury.draw(20)
+    assert "needs rules 12" in abandon(jury, 0, expect=1)
+    jury.propose("--checkers", "m1")
+    jury.await_stage(1, "lapsed")
+
+
+def a_check_outlasts_a_new_key_and_another_checker(group: Cluster, chance: random.Random) -> None:
     jury = CheckedJury(group, "keys")
     jury.judge(chance, 40, SURE)
     drawn = jury.draw(20)
     rotate(group, jury.checker, group.members[1:], 0)
     group.settle()
+    assert "can still answer it" in warnings(group, "topic", "propose", jury.checker.directory, "keys", "--checkers=m1")
+    jury.propose("--checkers", "m1")
     jury.answer(drawn)
     assert len(jury.rows(jury.save(group.members[2], "--ballots"))) == 40
 
 
-def go_on(group: Cluster, unchecked: int) -> None:
+def it_takes_the_checker_or_a_quorum_to_abandon_a_check(group: Cluster, chance: random.Random) -> None:
+    jury = CheckedJury(group, "silent")
+    assert "no open spot check" in abandon(jury, 0, expect=1)
+    jury.judge(chance, 20, SURE)
+    jury.draw(20)
+    for member, count in (1, 1), (1, 1), (2, 2):
+        assert f"members who have so far: {count}." in abandon(jury, member)
+    assert "its 20 cases get no table" in abandon(jury, 3)
+    jury.judge(chance, 30, SURE)
+    jury.draw(20)
+    assert "its 30 cases get no table" in abandon(jury, 0)
+    assert jury.checker.get(jury.path)["lapsed"] == 2
+
+
+def a_jury_without_a_checker_is_a_trouble(group: Cluster) -> None:
+    jury, others = CheckedJury(group, "orphan"), group.members[1:]
+    assert "the only checker of the jury orphan" in warnings(
+        group, "member", "propose", others[0].directory, "remove", "m0"
+    )
+    propose(group, others, others[0].status()["epoch"], change="remove", member="m0")
+    group.wait_until(lambda: jury.causes(others[0]) == {"check_no_checker"}, "the trouble")
+    for member in others:
+        group.run("topic", "propose", member.directory, "orphan", "--checkers", "m1")
+    group.wait_until(lambda: not jury.causes(others[0]), "its end")
+
+
+def go_on(group: Cluster, unchecked: int, *options: str) -> None:
     for member in group.members:
         member.kill(signal.SIGTERM)
     for member in group.members:
         for flags in (["--dry-run"], []):
-            said = warnings(group, "group", "continue", member.directory, *flags)
+            said = warnings(group, "group", "continue", member.directory, *options, *flags)
             assert f"at least {unchecked} cases" in said if unchecked > 0 else "spot check" not in said, said
     for member in group.members:
         member.start()
@@ -78,12 +123,17 @@ def go_on(group: Cluster, unchecked: int) -> None:
     group.settle()
 
 
-def a_successor_skips_the_cases_that_wait(group: Cluster, chance: random.Random) -> None:
+def a_successor_keeps_the_open_check_and_skips_the_cases_that_wait(group: Cluster, chance: random.Random) -> None:
     jury = CheckedJury(group, "heirs")
+    for member in group.members:
+        restart(member, "nothing", "21d")
     jury.judge(chance, 25, SURE)
-    jury.draw(20)
+    drawn = jury.draw(20)
     jury.judge(chance, 30, SURE)
-    go_on(group, 25 + 30)
+    go_on(group, 30)
+    assert jury.await_stage(1, "answering")["sample"] == drawn["sample"]
+    jury.answer(drawn)
+    assert len(jury.rows(jury.save(group.members[2], "--ballots"))) == 25
     go_on(group, 0)
     jury.judge(chance, 40, SURE)
     final = jury.answer(jury.draw(20))
@@ -91,13 +141,52 @@ def a_successor_skips_the_cases_that_wait(group: Cluster, chance: random.Random)
     assert "30 were skipped" in jury.verify(jury.save(jury.checker, "--ballots"), "--spot-check", "--whole", expect=3)
 
 
+def a_check_whose_ballots_are_lost_makes_way(group: Cluster, chance: random.Random) -> None:
+    jury, snapshot = CheckedJury(group, "lost"), f"{group.directory}/snapshot"
+    jury.judge(chance, 25, SURE)
+    jury.draw(20)
+    restart(jury.checker, "nothing", "1MB")
+    prune(jury.checker)
+    group.run("snapshot", "save", snapshot, "--genesis", group.genesis, "--member", jury.checker.directory)
+    for member in group.members:
+        member.kill(signal.SIGTERM)
+        for file in Path(member.directory).glob("ledger.db*"):
+            file.unlink()
+    time.sleep(1)  # so that this second is after the snapshot
+    go_on(group, 25, "--from", snapshot, "--as-of", time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()))
+    draw = [
+        "spot-check",
+        jury.checker.directory,
+        "--topic",
+        "lost",
+        "--draw",
+        "20",
+        "-o",
+        f"{group.directory}/lost.csv",
+    ]
+    assert "abandon it" in group.run(*draw, expect=1)
+    assert jury.causes(jury.checker) == {"check_no_ballots"}
+    abandon(jury, 0)
+    jury.judge(chance, 40, SURE)
+    assert jury.answer(jury.draw(20))["cases"] == 40 and not jury.causes(jury.checker)
+
+
 def main() -> None:
     chance = dice()
+    with Cluster(4, rules=11) as group:
+        no_check_opens_while_a_liar_could_complete_a_vote(group, chance, 11)
+        older_rules_let_a_replaced_checkers_check_lapse(group, chance)
     with Cluster(4) as group:
-        no_check_opens_while_a_liar_could_complete_a_vote(group, chance)
-        a_sample_outlasts_its_checkers_key(group, chance)
-    with Cluster(4, engine="native") as group:
-        a_successor_skips_the_cases_that_wait(group, chance)
+        no_check_opens_while_a_liar_could_complete_a_vote(group, chance, 12)
+        a_check_outlasts_a_new_key_and_another_checker(group, chance)
+        it_takes_the_checker_or_a_quorum_to_abandon_a_check(group, chance)
+        a_jury_without_a_checker_is_a_trouble(group)
+    for story in (
+        a_successor_keeps_the_open_check_and_skips_the_cases_that_wait,
+        a_check_whose_ballots_are_lost_makes_way,
+    ):
+        with Cluster(4, engine="native") as group:
+            story(group, chance)
 
 
 main()

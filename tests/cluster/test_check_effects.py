@@ -45,7 +45,8 @@ def a_broken_bound_is_a_trouble_and_closes_the_gate(jury: CheckedJury, chance: r
     assert "calls the jury's bound broken" in gate(jury, *within, expect=3)
     assert "OK" in gate(jury, expect=0)
     assert "calls the bound on immediate verdicts broken" in jury.group.run("status", other.directory)
-    assert day(jury, chance, SURE, size=40) == "unclear" and troubles(other) == {"check_broken": "warning"}
+    assert day(jury, chance, SURE, size=40) == "unclear"
+    assert troubles(other) == {"check_broken": "warning", "check_unclear": "ok"}
     assert "unclear" in gate(jury, *within, expect=3)
     jury.judge(chance, 150, SURE)  # without odds, so that no case has an immediate verdict
     assert jury.answer(jury.draw(100))["immediate"]["finding"] == "unclear" and "check_broken" in troubles(other)

@@ -147,7 +147,7 @@ def a_relay_cannot_open_the_gate(group: Cluster, chance: random.Random) -> None:
         relay.shutdown()
 
 
-def a_gate_waits_for_a_check_that_its_member_lacks(group: Cluster, chance: random.Random) -> None:
+def a_gate_fails_at_once_for_a_check_that_its_member_lacks(group: Cluster, chance: random.Random) -> None:
     """The member has only a snapshot, and the others have pruned, so only the next check helps."""
     jury = CheckedJury(group, "lacked")
     jury.judge(chance, 100, SURE, odds=1000)
@@ -156,7 +156,9 @@ def a_gate_waits_for_a_check_that_its_member_lacks(group: Cluster, chance: rando
         prune(member)
     restart(group.members[1], "ledger.db*", "21d")
     jury.judge(chance, 100, SURE, odds=1000)
-    assert "to fetch the jury's last spot check" in gate(jury, "1h", "--timeout", "3s", expect=1)
+    assert "lacks the jury's last spot check" in gate(jury, "1h", expect=1)
+    words = [group.members[1].directory, "case 0", "--topic", jury.topic, "--any", "--genesis", group.genesis]
+    assert "has dropped its verdict" in group.run("gate", *words, expect=1)
     jury.answer(jury.draw(100))
     gate(jury, "1h", expect=0)
 
@@ -166,7 +168,7 @@ def main() -> None:
     with Cluster(4, rules=11) as group:
         group.damages = True
         a_check_keeps_the_rule_of_its_opening(group, chance)
-        a_gate_waits_for_a_check_that_its_member_lacks(group, chance)
+        a_gate_fails_at_once_for_a_check_that_its_member_lacks(group, chance)
     with Cluster(4) as group:
         for story in (
             each_class_needs_its_own_cases,

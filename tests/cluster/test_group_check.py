@@ -112,6 +112,7 @@ def a_lapse_stays_on_record(jury: CheckedJury, chance: random.Random) -> None:
     before = jury.checker.get(f"{jury.path}/last")["position"]
     drawn = jury.draw(20)
     jury.propose("--checkers", "m1")
+    jury.checker.post(f"{jury.path}/3/abandon", {})
     assert jury.await_stage(3, "lapsed")["sample"] == drawn["sample"]
     refuses(jury.checker, f"{jury.path}/3/answers", jury.answers(drawn), "lapsed")
     refuses(jury.checker, f"{jury.path}/3/certificate", None, "lapsed")
@@ -121,7 +122,13 @@ def a_lapse_stays_on_record(jury: CheckedJury, chance: random.Random) -> None:
     assert jury.answer(jury.draw(20))["cases"] == 60
     saved = jury.save(jury.checker)
     assert "1 of this jury's 4 spot checks lapsed, with 50 cases" in jury.verify(saved, "--spot-check")
-    assert "there is a gap" in jury.verify(saved, "--spot-check", "--after", before, expect=3)
+    said = jury.verify(saved, "--spot-check", "--after", before, expect=3)
+    assert "there is a gap" in said and "Verify spot check 3 first" in said, said
+    jury.verify(saved, "--spot-check", "--latest")
+    assert "lacks the ballots" in jury.verify(saved, "--spot-check", "--ballots", expect=3)
+    earlier = jury.save(jury.checker, "--ballots", which="1")
+    jury.verify(earlier, "--spot-check", "--ballots")
+    assert "not the latest" in jury.verify(earlier, "--spot-check", "--latest", expect=3)
     assert len(jury.rows(jury.save(jury.checker, which="1"))) == 1500
     assert [one["number"] for one in jury.checker.get(f"{jury.path}?until=3&limit=2")["spot_checks"]] == [3, 2]
 

@@ -64,7 +64,11 @@ class GroupChecks(unittest.TestCase):
         answers, series = [truth[int(it)] for it in check.subjects], pandas.Series(truth)
         for bad in answers[1:], ["froud"] * 150, [None] * 150, pandas.Series(answers), pandas.concat([series] * 2):
             self.assertRaises(ValueError, checker.answer_spot_check, check, bad)
-        final = checker.answer_spot_check(check, series[::-1])
+        slipped = answers[1:] + answers[:1]
+        self.assertRaisesRegex(Refused, "doubtful", checker.answer_spot_check, check, slipped, doubt=True)
+        self.assertEqual(MEMBERS[1].abandon_spot_check("pay", check.number).stage, "answering")
+        final = checker.answer_spot_check(check, series[::-1], doubt=True)
+        self.assertRaisesRegex(Refused, "is final", checker.abandon_spot_check, "pay", check.number)
         self.assertEqual(checker.answer_spot_check(check, answers), final)
         self.assertRaisesRegex(Refused, "can't be changed", checker.answer_spot_check, check, ["legit"] * 150)
         table = self.table("pay", after=0, one_in=10, max_age=3600)
@@ -99,6 +103,9 @@ class GroupChecks(unittest.TestCase):
         MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers=["m1", "m0"])
         for why, error in ("fetching", TimeoutError), ("dropped", Refused):
             lacked = Refused({"status": 404, "error": "NOT_FOUND", "detail": "it is lacking", "spot_check": why})
+            with mock.patch("credimus._member.fetch_recent_check", side_effect=lacked), self.assertRaises(error):
+                MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, timeout=2)
+            lacked = Refused({"status": 404, "error": "UNKNOWN_QUESTION", "detail": "it is lacking", "verdict": why})
             with mock.patch("credimus._member.fetch_recent_check", side_effect=lacked), self.assertRaises(error):
                 MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, timeout=2)
         with self.assertRaisesRegex(UnexpectedVerdict, "the word of m0"):

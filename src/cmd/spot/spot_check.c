@@ -54,6 +54,11 @@ static int spot_work(const struct invocation *invocation) {
     if (code == COMMAND_DONE)
         code = engine_exit(&job.run, spot_spare_file(&job, invocation->values[SPOT_SAVE_LAYOUT], "--save-layout"));
     if (code == COMMAND_DONE && invocation->command->remote) code = spot_member_connect(&job);
+    if (code == COMMAND_DONE && option_given(invocation, SPOT_ABANDON)) {
+        code = engine_exit(&job.run, spot_member_abandon(&job));
+        spot_free(&job);
+        return code;
+    }
     if (code == COMMAND_DONE) {
         const enum status status = is_dry ? spot_load_votes(&job) : spot_compute(&job);
         spot_show_progress(&job, 0, 0);

@@ -21,6 +21,8 @@ enum {
     SPOT_REPORT,
     SPOT_WEB,
     SPOT_PORT,
+    SPOT_INSIST,
+    SPOT_ABANDON,
     SPOT_ONE_IN,
     /* The second step repeats all from here on. */
     SPOT_CONFIDENCE,
@@ -160,6 +162,9 @@ int spot_member_connect(struct spot_job *job);
 enum status spot_member_draw(struct spot_job *job) MUST_USE;
 /* Sends the answers, and takes the certificate. */
 enum status spot_member_answer(struct spot_job *job) MUST_USE;
+
+/* The whole of --abandon. */
+enum status spot_member_abandon(struct spot_job *job) MUST_USE;
 
 /* spot_group.c */
 enum status spot_group_take_terms(struct spot_job *job, const json_t *jury, const json_t *terms) MUST_USE;

@@ -108,6 +108,15 @@ static enum status spot_member_advise(struct spot_job *job, size_t cases, uint32
     return STATUS_OK;
 }
 
+static enum status spot_member_open(struct spot_job *job, uint32_t size, struct reply *reply) {
+    struct importer *importer = &job->run.importer;
+    const enum status status = spot_member_call(job, "?ack=committed", json_pack("{s:i}", "size", (int)size), reply);
+    if (status == STATUS_OK || strcmp(importer->error.name, status_name(STATUS_STALE)) != 0) return status;
+    return importer_fail(
+        importer, STATUS_STALE,
+        "another spot check was opened at the same moment, and there is one at a time; `credimus status` says whose it is");
+}
+
 /* The check is that of the sheet, the open one or a new one for --draw, and otherwise the last final one. */
 static enum status spot_member_choose(struct spot_job *job, struct reply *reply) {
     struct importer *importer = &job->run.importer;
@@ -133,7 +142,7 @@ static enum status spot_member_choose(struct spot_job *job, struct reply *reply)
     const uint64_t next = (uint64_t)reply_whole(reply->json, "ended") + 1;
     TRY(spot_member_check_files(job));
     if (size == 0) TRY(spot_member_advise(job, (size_t)reply_whole(reply->json, "unchecked"), &size));
-    TRY(spot_member_call(job, "?ack=committed", json_pack("{s:i}", "size", (int)size), reply));
+    TRY(spot_member_open(job, size, reply));
     job->group.number = next;
     return STATUS_OK;
 }
@@ -160,10 +169,21 @@ static enum status spot_member_fetch_table(struct spot_job *job, struct reply *r
     return spot_group_take_certificate(job, &input);
 }
 
+/* Yesterday's sheet gives yesterday's table, which must not pass for today's. */
+static void spot_member_note_final(struct spot_job *job, const json_t *check) {
+    if (job->sheet.count == 0 || strcmp(reply_text(check, "stage", ""), "final") != 0) return;
+    importer_note(
+        &job->run.importer,
+        "warning: %s is the sample of spot check %" PRIu64
+        ", which was final at %s, so this is that table again. For newer cases, draw a sample under another name",
+        job->sample.name, job->group.number, reply_text(check, "ended", "?"));
+}
+
 static enum status spot_member_fetch_sample(struct spot_job *job, struct reply *reply) {
     TRY(spot_member_choose(job, reply));
     TRY(spot_member_await(job, "answering certifying final", "the members to draw the sample", reply));
     TRY(spot_member_check_role(job, reply->json));
+    spot_member_note_final(job, reply->json);
     if (strcmp(reply_text(reply->json, "stage", ""), "answering") != 0) return spot_member_fetch_table(job, reply);
     TRY(spot_member_call(job, "?sample=true", NULL, reply));
     return spot_group_take_sample(job, reply->json);
@@ -171,7 +191,8 @@ static enum status spot_member_fetch_sample(struct spot_job *job, struct reply *
 
 int spot_member_connect(struct spot_job *job) {
     const struct invocation *invocation = job->run.invocation;
-    const bool writes = option_given(invocation, SPOT_DRAW) || option_given(invocation, SPOT_SAMPLE);
+    const bool writes = option_given(invocation, SPOT_DRAW) || option_given(invocation, SPOT_SAMPLE) ||
+                        option_given(invocation, SPOT_ABANDON);
     const int code = client_open(invocation, invocation->arguments[0], writes, &job->run.importer.client);
     return code == COMMAND_DONE ? client_meet_group(job->run.importer.client) : code;
 }
@@ -196,6 +217,24 @@ static uint32_t spot_member_count_unanswered(const struct spot_job *job) {
     return count;
 }
 
+/* Takes the body. An older member knows no doubts, and says so before it does anything. */
+static enum status spot_member_send(struct spot_job *job, json_t *body, struct reply *reply) {
+    struct importer *importer = &job->run.importer;
+    if (option_given(job->run.invocation, SPOT_INSIST))
+        return spot_member_call(job, "/answers?ack=committed", body, reply);
+    const enum status status = spot_member_call(job, "/answers?ack=committed&doubt=true", json_incref(body), reply);
+    const char *doubt = status != STATUS_OK ? strstr(importer->error.text, "doubt") : NULL;
+    const bool is_doubtful = doubt != NULL && strcmp(importer->error.name, status_name(STATUS_CONFLICT)) == 0;
+    if (doubt != NULL && !is_doubtful) return spot_member_call(job, "/answers?ack=committed", body, reply);
+    json_decref(body);
+    return !is_doubtful
+               ? status
+               : importer_fail(
+                     importer, STATUS_CONFLICT,
+                     "%s Nothing was sent, since the group takes the answers only once. Look at some rows again; if they are right, run this again with --insist",
+                     doubt);
+}
+
 enum status spot_member_answer(struct spot_job *job) {
     struct importer *importer = &job->run.importer;
     struct reply reply = {0};
@@ -217,9 +256,38 @@ enum status spot_member_answer(struct spot_job *job) {
     for (const int8_t *truth = job->checked.truths; truth < job->checked.truths + job->draw->stamp.size; truth++)
         MUST(json_array_append_new(answers, *truth >= 0 ? json_string(job->classes[*truth]) : json_null()));
     enum status status =
-        spot_member_call(job, "/answers?ack=committed",
-                         json_pack("{s:s, s:o}", "seed", job->draw->stamp.seed, "answers", answers), &reply);
+        spot_member_send(job, json_pack("{s:s, s:o}", "seed", job->draw->stamp.seed, "answers", answers), &reply);
     if (status == STATUS_OK) status = spot_member_fetch_table(job, &reply);
+    reply_free(&reply);
+    return status;
+}
+
+/* Giving up. */
+
+enum status spot_member_abandon(struct spot_job *job) {
+    struct importer *importer = &job->run.importer;
+    struct reply reply = {0};
+    enum status status = spot_member_call(job, "?limit=1", NULL, &reply);
+    job->group.number = (uint64_t)reply_whole(reply.json, "open");
+    if (status == STATUS_OK && job->group.number == 0)
+        status = importer_fail(importer, STATUS_NOT_FOUND, "this jury has no open spot check");
+    if (status == STATUS_OK) status = spot_member_call(job, "/abandon?ack=committed", json_object(), &reply);
+    if (status == STATUS_OK && reply.status == 202)
+        status = importer_fail(importer, STATUS_NOT_FINAL,
+                               "the group has not executed that yet; see `credimus status`, and try again");
+    if (status == STATUS_OK) status = spot_member_call(job, "", NULL, &reply);
+    const char *stage = reply_text(reply.json, "stage", "");
+    if (status == STATUS_OK && job->run.invocation->json)
+        command_print_json(json_incref(reply.json), JSON_COMPACT);
+    else if (status == STATUS_OK && strcmp(stage, "lapsed") == 0)
+        (void)printf("Spot check %" PRIu64
+                     " has lapsed, so its %lld cases get no table. A checker can open the next one.\n",
+                     job->group.number, reply_whole(reply.json, "cases"));
+    else if (status == STATUS_OK)
+        (void)printf(
+            "Spot check %" PRIu64
+            " is still open. It lapses once its checker or a quorum abandons it; members who have so far: %zu.\n",
+            job->group.number, json_array_size(json_object_get(reply.json, "abandoned_by")));
     reply_free(&reply);
     return status;
 }

@@ -23,6 +23,8 @@ const struct option_spec spot_options[] = {
     {"report", "FILE", "write a report with charts, as one HTML file", 0},
     {"web", NULL, "answer the sample and the undecided cases in a browser", 0},
     {"port", "PORT", "the port of --web, on 127.0.0.1 (default: any free one)", 0},
+    {"insist", NULL, "with --topic: send the answers even if they make nearly every member look wrong", 0},
+    {"abandon", NULL, "with --topic: let the open spot check lapse, or vote for that if it is another member's", 0},
     {"one-in", "K", "at most 1 unchecked case in K gets a wrong verdict, on average (default 20)", 0},
     {"confidence", "PERCENT", "the bound holds for this very table, in so many of 100 draws", 0},
     {"by-class", NULL, "the bound holds within each true class", 0},
@@ -121,6 +123,12 @@ int spot_check_options(const struct invocation *invocation, const struct spot_pa
         return command_misuse(invocation, "write --topic NAME in full");
     if (has_member && options_check_topic(invocation, invocation->values[SPOT_TOPIC]) != COMMAND_DONE)
         return COMMAND_USAGE;
+    if (!has_member && (option_given(invocation, SPOT_INSIST) || option_given(invocation, SPOT_ABANDON)))
+        return command_misuse(invocation,
+                              "--insist and --abandon are for a group's spot check, so they need --topic");
+    if (option_given(invocation, SPOT_ABANDON) && (has_step || has_page || option_given(invocation, SPOT_OUTPUT)))
+        return command_misuse(invocation,
+                              "--abandon ends a spot check without a table, so give it only with --topic");
     if (!has_member && layout_options_is_dry(invocation)) return spot_check_files(invocation, paths);
     const char *misfit = has_member || has_step || !option_given(invocation, SPOT_GENESIS)
                              ? spot_find_misfit(invocation, has_member)

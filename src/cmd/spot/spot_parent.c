@@ -193,6 +193,7 @@ static void spot_parent_begin_broker(const struct invocation *invocation, struct
                {"/*", false, true},
                {"/*/certificate", false, true},
                {"", true, draws},
+               {"/*/abandon", true, option_given(invocation, SPOT_ABANDON)},
                {"/*/answers", true, draws ? !spot_only_draws(invocation) : option_given(invocation, SPOT_SAMPLE)}};
     static const struct forwarded_route common[] = {
         {"/v1/genesis", "", false}, {"/v1/status", "", false}, {"/v1/topics", "", false}};

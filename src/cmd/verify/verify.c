@@ -58,6 +58,8 @@ enum {
     OPTION_ABSENT,
     OPTION_SPOT_CHECK,
     OPTION_CHECKER,
+    OPTION_LATEST,
+    OPTION_BALLOTS,
     OPTION_AFTER,
     OPTION_WHOLE,
     OPTION_MAX_MISSING,
@@ -99,6 +101,8 @@ static const struct option_spec options[] = {
      "require proof that the topic has no verdict on this subject, and no cover (default: " TOPIC_THREATS ")", 0},
     {"spot-check", NULL, "require the table of a jury's spot check, in place of its immediate verdicts", 0},
     {"checker", "NAME,...", "require a spot check that one of these members has answered", 0},
+    {"latest", NULL, "require a spot check after which none had ended when its certificate was signed", 0},
+    {"ballots", NULL, "require a spot check with the members' ballots, from which its table is computed again", 0},
     {"after", "POSITION", "require a table that goes on from this position, without a gap", 0},
     {"whole", NULL, "require a table which proves that no sealed case follows it, and that no begun case lacks a row",
      0},
@@ -224,7 +228,23 @@ static void verify_put_bound(const struct verify_result *result, const struct ve
                        question_mode_name(result->belief.mode));
 }
 
-static void verify_put_gap(const struct docket_position *after, const char *asked, char *ret_text, size_t bytes) {
+static void verify_put_way_on(const struct verify_result *result, char *ret_text, size_t bytes) {
+    struct group_check check;
+    MUST(group_check_read(result->check.record, &check));
+    if (check.skipped > 0 || check.link.number == 1)
+        (void)snprintf(ret_text, bytes,
+                       ". Cases before it were skipped: %" PRIu64
+                       ". To go on without them, give its beginning to --after",
+                       check.skipped);
+    else
+        (void)snprintf(ret_text, bytes,
+                       ". Verify spot check %" PRIu64
+                       " first; if that has lapsed, give this one's beginning to --after",
+                       check.link.number - 1);
+}
+
+static void verify_put_gap(const struct verify_result *result, const char *asked, char *ret_text, size_t bytes) {
+    const struct docket_position *after = &result->table.after;
     char position[DOCKET_POSITION_BYTES];
     uint64_t number;
     MUST(docket_position_number(slice_of_text(asked), &number));
@@ -233,6 +253,8 @@ static void verify_put_gap(const struct docket_position *after, const char *aske
                                                  : "that position is of another jury";
     (void)snprintf(ret_text, bytes, "%s: it begins after %s and you asked for %s", fault,
                    docket_position_text(after, position), asked);
+    const size_t at = strlen(ret_text);
+    if (result->claim == CLAIM_CHECK && after->number > number) verify_put_way_on(result, ret_text + at, bytes - at);
 }
 
 static void verify_put_accuracy(const struct record_belief *belief, const char *asked, char *ret_text, size_t bytes) {
@@ -277,7 +299,7 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
     else if (step == VERIFY_ONE_IN)
         verify_put_bound(result, &file->policy, ret_text, bytes);
     else if (step == VERIFY_AFTER)
-        verify_put_gap(&result->table.after, option_text(invocation, OPTION_AFTER, ""), ret_text, bytes);
+        verify_put_gap(result, option_text(invocation, OPTION_AFTER, ""), ret_text, bytes);
     else if (step >= VERIFY_MARGIN && step <= VERIFY_ACCURACY && record_belief_is_case(belief))
         (void)snprintf(ret_text, bytes,
                        "a calibrated jury has no probability, margin, support or track record; use --one-in");
@@ -446,6 +468,11 @@ static int verify_check_checker_and_gaps(const struct invocation *invocation, co
     if (!check_view_is_by(&check, option_text(invocation, OPTION_CHECKER, NULL)))
         (void)snprintf(flaw, sizeof flaw, "it is the word of %s, whom --checker does not name",
                        check.members[check.checker].name);
+    else if (option_given(invocation, OPTION_LATEST) && file->result.table.jury.checks.ended > check.link.number)
+        (void)snprintf(flaw, sizeof flaw, "it is not the latest: spot check %" PRIu64 " has ended since",
+                       file->result.table.jury.checks.ended);
+    else if (option_given(invocation, OPTION_BALLOTS) && file->result.check.boxes.bytes == 0)
+        (void)snprintf(flaw, sizeof flaw, "it lacks the ballots; save it with `credimus certificate --ballots`");
     else if (verify_wants_whole(invocation) && (uint128)check.left_out + check.skipped + lapsed > file->max_missing)
         (void)snprintf(flaw, sizeof flaw,
                        "cases are in no checked table: %" PRIu64 " had no quorum, %" PRIu64
@@ -702,8 +729,9 @@ static int verify_take_wanted(const struct invocation *invocation, enum verify_w
     for (uint32_t option = OPTION_AUTHOR; option <= OPTION_CONTENT && !is_report; option++)
         if (option_given(invocation, option))
             return command_misuse(invocation, "--%s needs --report", options[option].name);
-    if (option_given(invocation, OPTION_CHECKER) && table != WANTED_CHECK)
-        return command_misuse(invocation, "--checker needs --spot-check");
+    for (uint32_t option = OPTION_CHECKER; option <= OPTION_BALLOTS; option++)
+        if (option_given(invocation, option) && table != WANTED_CHECK)
+            return command_misuse(invocation, "--%s needs --spot-check", options[option].name);
     *ret_wanted = WANTED_ANY;
     for (size_t i = 0; i < sizeof implied / sizeof *implied; i++) {
         uint32_t option = implied[i].option;

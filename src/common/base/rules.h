@@ -79,8 +79,7 @@ enum {
 
     RULES_DISSENT = 12, /* opposing verdicts costs weight on trimmed questions, and canaries and detectors don't */
     RULES_STRICT_FINDING = 12, /* only the drawn cases that test a jury's bound count towards "kept" */
-    RULES_LASTING_CHECKS =
-        12, /* a drawn spot check outlasts its checker's new key, and a successor skips the cases that wait */
+    RULES_LASTING_CHECKS = 12, /* a spot check outlasts new keys, checkers and successors, and can be abandoned */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

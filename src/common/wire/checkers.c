@@ -90,15 +90,16 @@ enum status check_history_take(struct reader *reader, struct check_history *ret_
 /* The item. */
 
 const char *check_step_name(enum check_step step) {
-    static const char *const names[] = {"opening", "commitment", "secret", "answers", "summary"};
+    static const char *const names[] = {"opening", "commitment", "secret", "answers", "summary", "abandonment"};
     return names[step];
 }
 
 enum status item_check_valid(const struct item_check *check) {
     if (!topic_name_valid(check->topic)) return STATUS_BAD_FORMAT;
-    if (check->step > CHECK_SUM_UP || check->size > (check->step == CHECK_OPEN ? CHECK_SAMPLE_MAX : 0))
+    if (check->step > CHECK_ABANDON || check->size > (check->step == CHECK_OPEN ? CHECK_SAMPLE_MAX : 0))
         return STATUS_BAD_VALUE;
     if (check->step < CHECK_ANSWER) return check->value.bytes == HASH_BYTES ? STATUS_OK : STATUS_BAD_VALUE;
+    if (check->step == CHECK_ABANDON) return check->value.bytes == 0 ? STATUS_OK : STATUS_BAD_VALUE;
     return check->value.bytes > 0 && check->value.bytes <= CHECK_VALUE_BYTES_MAX ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
@@ -117,7 +118,7 @@ enum status item_check_take(struct reader *reader, struct item_check *ret_check)
     TRY(field_take_text(reader, &ret_check->topic));
     TRY(cbor_take_uint(reader, &ret_check->jury));
     TRY(cbor_take_uint(reader, &ret_check->number));
-    TRY(field_take_u32(reader, CHECK_SUM_UP, &step));
+    TRY(field_take_u32(reader, CHECK_ABANDON, &step));
     ret_check->step = (enum check_step)step;
     TRY(cbor_take_hash(reader, &ret_check->tag));
     TRY(field_take_u32(reader, CHECK_SAMPLE_MAX, &ret_check->size));

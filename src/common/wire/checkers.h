@@ -60,12 +60,13 @@ enum status check_history_take(struct reader *reader, struct check_history *ret_
 /*                   its tag                      its value */
 enum check_step {
     CHECK_OPEN,   /* a fresh nonce               the checker's commitment */
-    CHECK_COMMIT, /* the opening's block         a commitment */
+    CHECK_COMMIT, /* the record's block          a commitment */
     CHECK_REVEAL, /* likewise                    a secret */
     CHECK_ANSWER, /* the seed                    a class for each drawn case in the table's order, or 255 for a blank */
-    CHECK_SUM_UP, /* likewise                    a summary (wire/group_check.h) */
+    CHECK_SUM_UP,  /* likewise                    a summary (wire/group_check.h) */
+    CHECK_ABANDON, /* the opening's nonce        nothing */
 };
-/* "opening", "commitment", "secret", "answers" or "summary". */
+/* "opening", "commitment", "secret", "answers", "summary" or "abandonment". */
 const char *check_step_name(enum check_step step);
 enum { CHECK_VALUE_BYTES_MAX = 4096 };
 

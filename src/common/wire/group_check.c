@@ -250,6 +250,7 @@ struct hash group_check_seed(const struct group_check *check) {
 }
 
 struct hash group_check_tag(const struct group_check *check, enum check_step step) {
+    if (step == CHECK_ABANDON) return check->nonce;
     return step < CHECK_ANSWER ? check->block : group_check_seed(check);
 }
 

@@ -796,6 +796,7 @@ static bool item_is_for_checks(const struct item *item) {
 }
 
 uint32_t item_rules(const struct item *item) {
+    if (item->kind == ITEM_CHECK && item->check.step == CHECK_ABANDON) return RULES_LASTING_CHECKS;
     if (item_is_for_checks(item)) return RULES_SPOT_CHECKS;
     if (item->kind == ITEM_TOPIC && item_has_timing(&item->topic)) return RULES_DOCKETS;
     if (item->kind == ITEM_TELL && item->tell.odds > 0) return RULES_CALIBRATED;

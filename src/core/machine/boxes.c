@@ -56,6 +56,9 @@ static void boxes_log(struct machine *machine, struct topic_slot *topic, const s
                                                  .cases = slice_of(topic->box, boxes->filled_bytes)});
     CHECK(writer_status(&writer) == STATUS_OK);
     jury_chain_add(&boxes->chain, machine_append_leaf(machine, ports, writer_slice(&writer), &boxes->newest.hash));
+    if (machine->setting.rules >= RULES_LASTING_CHECKS && topic_has_checkers(&topic->shown.record.terms) &&
+        boxes->newest.number == topic->checks.taken.number)
+        topic->checks.waiting_us = machine->setting.now_us;
     boxes->newest.number += boxes->filled_cases;
     boxes->filled_cases = boxes->filled_bytes = 0;
     boxes_move_marks(machine, topic);

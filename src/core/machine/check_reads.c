@@ -38,9 +38,15 @@ uint64_t machine_unchecked_since_us(const struct machine *machine, struct slice 
     const struct topic_slot *jury = check_reads_jury(machine, topic);
     const uint64_t cases = jury->boxes.newest.number - jury->checks.taken.number;
     if (cases < check_sample_least(jury->shown.record.terms.terms.one_in)) return UINT64_MAX;
+    if (jury->checks.waiting_us > 0) return jury->checks.waiting_us;
     for (const struct boxes_mark *one = jury->boxes.marks; one <= jury->boxes.marks + jury->boxes.marks_count; one++)
         if (one->mark.at.number > jury->checks.taken.number) return one->time_us;
     return UINT64_MAX;
+}
+
+bool machine_is_checker(const struct machine *machine, const struct record_topic *jury, uint32_t member) {
+    return !members_is_guilty(machine, member) &&
+           checkers_have(&jury->terms.jury.checkers, slice_of_text(machine->membership.roster.names[member]));
 }
 
 const struct open_check *machine_open_check(const struct machine *machine, struct slice topic) {
@@ -70,9 +76,9 @@ bool open_check_awaits(const struct open_check *open, uint32_t member, enum chec
         *ret_step = CHECK_REVEAL;
         return true;
     }
+    if (check->stage == CHECK_COMMITTING) return check->members[i].part == PART_NONE;
     if (i == check->checker) return check->stage == CHECK_DRAWING || check->stage == CHECK_ANSWERING;
-    return (check->stage == CHECK_COMMITTING && check->members[i].part == PART_NONE) ||
-           (check->stage == CHECK_REVEALING && check->members[i].part == PART_COMMITTED);
+    return check->stage == CHECK_REVEALING && check->members[i].part == PART_COMMITTED;
 }
 
 /* Cases stay until they are too old, and beyond that while they are in the open check or in the last final one. So do the records from that one on. */

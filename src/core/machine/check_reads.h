@@ -21,15 +21,20 @@ const struct jury_chain *machine_boxes(const struct machine *machine, struct sli
 const struct jury_chain *machine_checks(const struct machine *machine, struct slice topic);
 /* How many cases the next check would have. */
 uint32_t machine_unchecked(const struct machine *machine, struct slice topic);
-/* A time by which some case had come that no check has taken, even if it is too old by now; at most an eighth of a lifetime late.
+/* A time by which some case had come that no check has taken, even if it is too old by now. Under older rules, and for the
+ * cases that a check had no room for, it is up to an eighth of a lifetime late.
  * UINT64_MAX: none is known, or they are too few for a sample. */
 uint64_t machine_unchecked_since_us(const struct machine *machine, struct slice topic);
+
+/* Whether the member at this place may open the jury's checks. */
+bool machine_is_checker(const struct machine *machine, const struct record_topic *jury, uint32_t member);
 
 struct open_check {
     struct group_check record;
     uint64_t lapses_us;
-    uint64_t turn_ends_us;  /* of those who reveal before the checker; 0: too few have */
-    struct member_set gone; /* places whose key has changed since the opening */
+    uint64_t turn_ends_us;        /* of those who reveal before the checker; 0: too few have */
+    struct member_set gone;       /* places whose key has changed since the draw began */
+    struct member_set abandoning; /* those who have voted to let it lapse */
     struct member_set summed;
     struct hash summaries[MEMBERS_MAX]; /* by place: the SHA-256 of theirs */
 };

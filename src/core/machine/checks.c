@@ -6,11 +6,16 @@
 
 /* Daemons reveal by themselves, so a liar need not hold the checker up for a window that is meant for daily imports. */
 #define CHECKS_TURN_MAX_US UINT64_C(60000000)
+enum { CHECKS_TURNS_IN_LIMIT = 4 };
 
-static bool checks_is_checker(const struct machine *machine, const struct topic_slot *topic, uint32_t member) {
-    return !members_is_guilty(machine, member) &&
-           checkers_have(&topic->shown.record.terms.jury.checkers,
-                         slice_of_text(machine->membership.roster.names[member]));
+/* A check is strict if it was opened under these rules. */
+static bool checks_is_lasting(const struct open_check *open) {
+    _Static_assert(RULES_LASTING_CHECKS == RULES_STRICT_FINDING, "one flag serves both");
+    return open->record.is_strict;
+}
+
+static uint32_t checks_checker_place(const struct open_check *open) {
+    return open->record.members[open->record.checker].place;
 }
 
 /* Whether an item is taken. */
@@ -18,7 +23,7 @@ static bool checks_is_checker(const struct machine *machine, const struct topic_
 static enum status checks_check_opening(const struct machine *machine, const struct topic_slot *topic,
                                         uint32_t member, const struct item_check *item) {
     const struct record_topic *record = &topic->shown.record;
-    if (!checks_is_checker(machine, topic, member)) return STATUS_NOT_ALLOWED;
+    if (!machine_is_checker(machine, record, member)) return STATUS_NOT_ALLOWED;
     if (topic_has_open_check(topic)) return STATUS_STALE;
     if (item->size < check_sample_least(record->terms.terms.one_in)) return STATUS_BAD_VALUE;
     return item->size <= machine_unchecked(machine, record->name) ? STATUS_OK : STATUS_TOO_MANY;
@@ -48,8 +53,10 @@ enum status checks_check(const struct machine *machine, uint32_t member, const s
     if (item->jury != record->caseload.since_height || item->number != record->checks.ended + 1) return STATUS_STALE;
     if (item->step == CHECK_OPEN) return checks_check_opening(machine, topic, member, item);
     if (!topic_has_open_check(topic) || topic->open.lapses_us <= machine->setting.now_us) return STATUS_STALE;
-    if (!open_check_awaits(&topic->open, member, &awaited) || awaited != item->step)
-        return item->step == CHECK_ANSWER ? STATUS_NOT_ALLOWED : STATUS_STALE;
+    const bool has_turn = item->step == CHECK_ABANDON
+                              ? !member_set_has(&topic->open.abandoning, member)
+                              : open_check_awaits(&topic->open, member, &awaited) && awaited == item->step;
+    if (!has_turn) return item->step == CHECK_ANSWER ? STATUS_NOT_ALLOWED : STATUS_STALE;
     const struct hash tag = group_check_tag(&topic->open.record, item->step);
     return hash_equal(&tag, &item->tag) ? checks_check_value(&topic->open.record, member, item) : STATUS_STALE;
 }
@@ -81,7 +88,7 @@ static void checks_fix_cases(const struct machine *machine, struct topic_slot *t
     check->skipped = checks->skipped + check->after.number - checks->taken.number;
     check->left_out = checks->left_out;
     checks->taken = check->until.at;
-    checks->skipped = checks->left_out = 0;
+    checks->skipped = checks->left_out = checks->waiting_us = 0;
 }
 
 static void checks_open(struct machine *machine, uint32_t slot, uint32_t member, const struct item_check *item) {
@@ -125,6 +132,16 @@ static void checks_take_summary(const struct machine *machine, struct open_check
     open->record.stage = CHECK_FINAL;
 }
 
+/* Its checker could as well let it lapse. Anybody else might have seen the sample, so it takes a quorum of them. */
+static void checks_take_abandonment(const struct machine *machine, struct open_check *open, uint32_t member) {
+    const struct roster *roster = &machine->membership.roster;
+    const bool is_checker = member == checks_checker_place(open) && !member_set_has(&open->gone, member) &&
+                            !members_is_guilty(machine, member);
+    (void)member_set_add(&open->abandoning, member);
+    if (is_checker || member_set_count(&open->abandoning) >= quorum_size(roster_heads(roster), roster->threshold))
+        open->lapses_us = 0;
+}
+
 enum status checks_execute(struct machine *machine, uint32_t member, const struct item_check *item) {
     uint32_t slot;
     TRY(checks_check(machine, member, item));
@@ -137,40 +154,76 @@ enum status checks_execute(struct machine *machine, uint32_t member, const struc
         memcpy(open->record.answers, item->value.data, item->value.bytes);
         open->record.has_answers = true;
         open->record.stage = CHECK_CERTIFYING;
-    } else {
+    } else if (item->step == CHECK_SUM_UP) {
         checks_take_summary(machine, open, member, item->value);
+    } else {
+        checks_take_abandonment(machine, open, member);
     }
     return STATUS_OK;
 }
 
 /* Changes of the group. */
 
-/* Once the sample is drawn, the checker needs no secret any more. A check is strict if it was opened under these rules. */
-static bool checks_outlast_key(const struct machine *machine, const struct group_check *check, uint32_t member) {
-    const struct check_member *checker = &check->members[check->checker];
+static bool checks_is_still_member(const struct machine *machine, const struct check_member *one) {
     const struct roster *roster = &machine->membership.roster;
-    _Static_assert(RULES_LASTING_CHECKS == RULES_STRICT_FINDING, "one flag serves both");
-    return check->is_strict && group_check_is_drawn(check) && checker->place == member &&
-           roster_has(roster, member) && strcmp(roster->names[member], checker->name) == 0;
+    return roster_has(roster, one->place) && strcmp(roster->names[one->place], one->name) == 0;
 }
 
-/* Summaries count against the liars of one roster, so all are sent again. */
+/* The checker's secret is lost, and nobody else knew it. The others' may be known by now, so all take new ones, under a new tag. */
+static void checks_draw_again(const struct machine *machine, struct open_check *open) {
+    struct group_check *check = &open->record;
+    const struct hash earlier = check->block;
+    sha256_of(slice_of(earlier.bytes, HASH_BYTES), &check->block);
+    check->stage = CHECK_COMMITTING;
+    open->turn_ends_us = 0;
+    member_set_clear(&open->gone);
+    for (struct check_member *one = check->members; one < check->members + check->members_count; one++) {
+        one->part = PART_NONE;
+        one->said = (struct hash){{0}};
+        if (!checks_is_still_member(machine, one)) (void)member_set_add(&open->gone, one->place);
+    }
+}
+
+/* False if the check can't go on with this checker. Once the sample is drawn, it needs no secret any more. */
+static bool checks_outlast_secret(const struct machine *machine, struct open_check *open) {
+    const struct check_member *checker = &open->record.members[open->record.checker];
+    if (!checks_is_lasting(open) || member_set_has(&open->gone, checker->place) ||
+        !checks_is_still_member(machine, checker))
+        return false;
+    if (!group_check_is_drawn(&open->record)) checks_draw_again(machine, open);
+    return true;
+}
+
+/* Summaries and votes count against the liars of one roster, so all are sent again. */
+static void checks_forget_roster(struct open_check *open) {
+    member_set_clear(&open->summed);
+    member_set_clear(&open->abandoning);
+}
+
 void checks_on_new_key(struct machine *machine, uint32_t member) {
     for (uint32_t next = 0; machine_open_check_next(machine, &next) != NULL;) {
         struct open_check *open = &machine->topics.slots[next - 1].open;
-        if (!checks_outlast_key(machine, &open->record, member)) (void)member_set_add(&open->gone, member);
-        member_set_clear(&open->summed);
+        if (member != checks_checker_place(open) || !checks_outlast_secret(machine, open))
+            (void)member_set_add(&open->gone, member);
+        checks_forget_roster(open);
     }
 }
 
 void checks_refound(struct machine *machine) {
-    for (uint32_t next = 0; machine_open_check_next(machine, &next) != NULL;)
-        machine->topics.slots[next - 1].open.lapses_us = 0;
+    for (uint32_t next = 0; machine_open_check_next(machine, &next) != NULL;) {
+        struct open_check *open = &machine->topics.slots[next - 1].open;
+        const bool outlasts = checks_outlast_secret(machine, open);
+        if (!checks_is_lasting(open) || (!outlasts && !open->record.has_answers)) open->lapses_us = 0;
+        if (!checks_is_lasting(open)) continue;
+        if (!outlasts) (void)member_set_add(&open->gone, checks_checker_place(open));
+        checks_forget_roster(open);
+    }
     for (uint32_t slot = 0; slot < TOPICS_MAX && machine->setting.rules >= RULES_LASTING_CHECKS; slot++) {
         struct topic_slot *topic = &machine->topics.slots[slot];
         if (!juries_have_caseload(machine, slot) || !topic_has_checkers(&topic->shown.record.terms)) continue;
         topic->checks.skipped += topic->boxes.newest.number - topic->checks.taken.number;
         topic->checks.taken = topic->boxes.newest;
+        topic->checks.waiting_us = 0;
     }
 }
 
@@ -185,7 +238,9 @@ static void checks_advance_draw(struct open_check *open, uint64_t now_us, uint64
     for (uint32_t i = 0; i < check->members_count; i++)
         others[member_set_has(&open->gone, check->members[i].place) ? PART_REVEALED : check->members[i].part] +=
             i != check->checker;
-    if (check->stage == CHECK_COMMITTING && others[PART_NONE] <= liars) check->stage = CHECK_REVEALING;
+    if (check->stage == CHECK_COMMITTING && others[PART_NONE] <= liars &&
+        check->members[check->checker].part != PART_NONE)
+        check->stage = CHECK_REVEALING;
     if (check->stage != CHECK_REVEALING) return;
     if (open->turn_ends_us == 0 && others[PART_REVEALED] >= liars && !PLANTED_BUG(EVERY_SECRET_AWAITED))
         open->turn_ends_us = subjects_after(now_us, turn_us);
@@ -193,13 +248,23 @@ static void checks_advance_draw(struct open_check *open, uint64_t now_us, uint64
         check->stage = CHECK_DRAWING;
 }
 
-/* Once it has answered, nothing that happens to the checker takes its answers back. */
+/* Once it has answered, nothing that happens to the checker takes its answers back. A lasting check stays its own even if it is replaced. */
 static bool checks_must_lapse(const struct machine *machine, const struct topic_slot *topic) {
-    const struct group_check *check = &topic->open.record;
-    const uint32_t checker = check->members[check->checker].place;
-    if (topic->is_ending || topic->open.lapses_us <= machine->setting.now_us) return true;
-    return !check->has_answers &&
-           (member_set_has(&topic->open.gone, checker) || !checks_is_checker(machine, topic, checker));
+    const struct open_check *open = &topic->open;
+    const uint32_t checker = checks_checker_place(open);
+    if (topic->is_ending || open->lapses_us <= machine->setting.now_us) return true;
+    const bool may_answer = checks_is_lasting(open) ? !members_is_guilty(machine, checker)
+                                                    : machine_is_checker(machine, &topic->shown.record, checker);
+    return !open->record.has_answers && (member_set_has(&open->gone, checker) || !may_answer);
+}
+
+/* A secret that is withheld must not use up the time limit. */
+static uint64_t checks_turn_us(const struct topic_slot *topic) {
+    const struct topic_terms *terms = &topic->shown.record.terms;
+    const uint64_t turn_us = num_min_u64(terms->terms.window_us, CHECKS_TURN_MAX_US);
+    return checks_is_lasting(&topic->open)
+               ? num_min_u64(turn_us, terms->jury.checkers.limit_us / CHECKS_TURNS_IN_LIMIT)
+               : turn_us;
 }
 
 static void checks_record_end(const struct group_check *check, struct check_history *history) {
@@ -219,8 +284,7 @@ static void checks_settle(struct machine *machine, struct topic_slot *topic, con
     struct writer writer = writer_of(machine->scratch, GROUP_CHECK_BYTES_MAX);
     struct group_check *check = &topic->open.record;
     struct hash hash;
-    checks_advance_draw(&topic->open, machine->setting.now_us,
-                        num_min_u64(topic->shown.record.terms.terms.window_us, CHECKS_TURN_MAX_US));
+    checks_advance_draw(&topic->open, machine->setting.now_us, checks_turn_us(topic));
     if (check->stage != CHECK_FINAL && checks_must_lapse(machine, topic)) check->stage = CHECK_LAPSED;
     if (check->stage < CHECK_FINAL) return;
     check->ended_us = machine->setting.now_us;

@@ -1,8 +1,8 @@
 /* Whoever can choose among samples voids a spot check's bound. So the group draws once, by secrets that its members commit to and then
  * reveal, the checker last. The checker answers, and more members than can lie agree on the table (docs/trust/protocol.md 5, "Spot checks").
  *
- * Invariant: nobody has a choice left once the seed is known. The opening fixes the cases, ballots, members, proofs and terms; no stage
- * comes twice; and a check that is not finished lapses on record, with its cases. */
+ * Invariant: nobody has a choice left once the seed is known. The opening fixes the cases, ballots, members, proofs and terms; a draw
+ * begins again only if the checker has lost its secret unseen; and a check that is not finished lapses on record, with its cases. */
 #ifndef MACHINE_CHECKS_H
 #define MACHINE_CHECKS_H
 
@@ -14,6 +14,7 @@ struct checks {
     struct docket_position taken;      /* the boxed cases up to here were in a check, or were skipped */
     uint64_t skipped, left_out;        /* since then, without being boxed */
     uint64_t final_after, final_until; /* the cases of the last final check */
+    uint64_t waiting_us;               /* when the first case after `taken` was boxed; 0: not known */
 };
 
 /* STATUS_UNKNOWN_TOPIC; STATUS_NOT_ALLOWED: no checker, or not its turn to answer; STATUS_STALE: another check, or a step out of turn;
@@ -24,8 +25,8 @@ enum status checks_execute(struct machine *machine, uint32_t member, const struc
 
 /* The key at a place has changed, which includes joining and leaving. */
 void checks_on_new_key(struct machine *machine, uint32_t member);
-/* Secrets derive from the chain id, so a successor's first block lets all open checks lapse. The state can't tell whether anybody
- * still has the ballots of the cases that wait, so from RULES_LASTING_CHECKS on those are skipped. */
+/* Secrets derive from the chain id, so in a successor an unfinished draw begins again. A check from before RULES_LASTING_CHECKS lapses.
+ * The state can't tell whether anybody still has the ballots of the cases that wait, so from those rules on they are skipped. */
 void checks_refound(struct machine *machine);
 /* After a block's rows: logs the boxes, moves checks to their next stages, and logs those that have ended. */
 void checks_end_block(struct machine *machine, const struct machine_ports *ports);

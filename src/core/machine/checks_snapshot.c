@@ -2,8 +2,8 @@
 #include "base/check.h"
 #include "machine/state.h"
 
-OUTLET_COVERS(struct checks, sizeof(struct jury_chain) + 72);
-OUTLET_COVERS(struct open_check, sizeof(struct group_check) + 80 + MEMBERS_MAX * sizeof(struct hash));
+OUTLET_COVERS(struct checks, sizeof(struct jury_chain) + 80);
+OUTLET_COVERS(struct open_check, sizeof(struct group_check) + 112 + MEMBERS_MAX * sizeof(struct hash));
 
 static void checks_save_open(const struct machine *machine, const struct open_check *open, struct outlet *outlet) {
     const uint32_t places = machine_places(machine);
@@ -12,6 +12,8 @@ static void checks_save_open(const struct machine *machine, const struct open_ch
     outlet_put_u64(outlet, open->turn_ends_us);
     for (uint32_t m = 0; m < places; m++) {
         outlet_put_flag(outlet, member_set_has(&open->gone, m));
+        if (machine->setting.rules >= RULES_LASTING_CHECKS)
+            outlet_put_flag(outlet, member_set_has(&open->abandoning, m));
         outlet_put_flag(outlet, member_set_has(&open->summed, m));
         if (member_set_has(&open->summed, m)) outlet_put_hash(outlet, &open->summaries[m]);
     }
@@ -26,6 +28,7 @@ static void checks_save_jury(const struct machine *machine, const struct topic_s
     jury_chain_save(&checks->chain, outlet);
     outlet_put_hash(outlet, &checks->taken.hash);
     outlet_put_u64s(outlet, counts, sizeof counts / sizeof *counts);
+    if (machine->setting.rules >= RULES_LASTING_CHECKS) outlet_put_u64(outlet, checks->waiting_us);
     check_history_put(&writer, &topic->shown.record.checks);
     if (topic_has_open_check(topic)) group_check_put(&writer, &topic->open.record);
     CHECK(writer_status(&writer) == STATUS_OK);
@@ -52,10 +55,12 @@ static enum status checks_load_open(const struct machine *machine, struct open_c
     TRY(reader_u64(reader, &open->lapses_us));
     TRY(reader_u64(reader, &open->turn_ends_us));
     for (uint32_t m = 0; m < places; m++) {
-        bool is_gone, has_summed;
+        bool is_gone, abandons = false, has_summed;
         TRY(reader_flag(reader, &is_gone));
+        if (machine->setting.rules >= RULES_LASTING_CHECKS) TRY(reader_flag(reader, &abandons));
         TRY(reader_flag(reader, &has_summed));
         if (is_gone) (void)member_set_add(&open->gone, m);
+        if (abandons) (void)member_set_add(&open->abandoning, m);
         if (has_summed) (void)member_set_add(&open->summed, m);
         if (has_summed) TRY(reader_hash(reader, &open->summaries[m]));
     }
@@ -69,6 +74,7 @@ static enum status checks_load_jury(const struct machine *machine, struct topic_
     TRY(jury_chain_load(&checks->chain, machine->log.count, reader));
     TRY(reader_hash(reader, &checks->taken.hash));
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) TRY(reader_u64_to(reader, INT64_MAX, counts[i]));
+    if (machine->setting.rules >= RULES_LASTING_CHECKS) TRY(reader_u64_to(reader, INT64_MAX, &checks->waiting_us));
     TRY(check_history_take(reader, &topic->shown.record.checks));
     if (topic->shown.record.checks.ended != checks->chain.count || checks->taken.number > topic->boxes.newest.number)
         return STATUS_BAD_VALUE;

@@ -17,6 +17,12 @@ void replica_want_past(struct replica *r, bool is_wanted) {
     if (!is_wanted) r->backfill = (struct backfill){0};
 }
 
+uint64_t replica_lost_before(const struct replica *r) {
+    for (uint32_t m = 0; m < r->roster.members; m++)
+        if (m != r->self && roster_has(&r->roster, m) && !member_set_has(&r->backfill.denying, m)) return 0;
+    return r->backfill.denied_end;
+}
+
 uint64_t replica_backfill_deadline_us(const struct replica *r) {
     return r->backfill.due_us != 0 ? r->backfill.due_us : UINT64_MAX;
 }
@@ -57,6 +63,8 @@ void replica_backfill_tick(struct replica *r) {
     enum status status = r->ports.storage.find_gap(r->ports.storage.context, &gap);
     backfill->due_us = status == STATUS_BUSY ? r->now.mono_us + BACKFILL_REST_US : 0;
     if (status != STATUS_OK) return;
+    if (gap.end != backfill->denied_end) member_set_clear(&backfill->denying);
+    backfill->denied_end = gap.end;
     backfill->peer = backfill_choose_peer(r);
     if (backfill->peer == MEMBERS_MAX) {
         backfill_pause(r);
@@ -76,6 +84,8 @@ enum status replica_on_piece(struct replica *r, uint32_t from, const struct fram
     if (r->backfill.end == 0 || from != r->backfill.peer || frame->piece.end != r->backfill.end) return STATUS_STALE;
     enum status status =
         piece.bytes > 0 ? storage->fill_gap(storage->context, frame->piece.end, piece) : STATUS_NOT_FOUND;
+    if (piece.bytes == 0) member_set_add(&r->backfill.denying, from);
+    if (status == STATUS_OK) member_set_clear(&r->backfill.denying);
     backfill_end_request(r, status == STATUS_OK);
     return status;
 }

@@ -53,8 +53,8 @@ void replica_join_draws(struct replica *r) {
         struct hash value = {{0}};
         if (!open_check_awaits(open, r->self, &step) || step > CHECK_REVEAL) continue;
         const struct item item = group_check_item(check, step, slice_of(&value, HASH_BYTES));
-        value =
-            check_draw_secret(r, &item.check, &check->nonce, check->stage == CHECK_DRAWING ? NULL : &check->block);
+        const bool is_checker = check->members[check->checker].place == r->self;
+        value = check_draw_secret(r, &item.check, &check->nonce, is_checker ? NULL : &check->block);
         if (step == CHECK_COMMIT) value = check_commitment(r->self, value.bytes);
         replica_say(r, &item);
     }

@@ -62,6 +62,8 @@ void replica_pruned(struct replica *replica);
 /* Whether to fetch the leaves that the log lacks, in the background. The wish lapses once there are none, or the
  * storage fails, and repeating it is cheap. */
 void replica_want_past(struct replica *replica, bool is_wanted);
+/* The end of the gap in the log that all other members have said they can't fill; 0: there is none. */
+uint64_t replica_lost_before(const struct replica *replica);
 /* Replays a height, reading its batches through read_batch, and compares the root with the recorded one. */
 enum status replica_restore_height(struct replica *replica, uint64_t height, struct slice bytes,
                                    struct slice finalization, const struct checkpoint *expected) MUST_USE;

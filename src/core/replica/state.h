@@ -69,6 +69,8 @@ struct backfill {
     uint32_t peer;
     uint32_t pauses; /* rounds in a row in which nobody helped */
     struct member_set passed;
+    uint64_t denied_end;       /* of the gap that the next are about */
+    struct member_set denying; /* the peers whose last answer was that they lack it */
 };
 
 struct queued_block {

@@ -97,16 +97,17 @@ static bool check_form_is_against(const struct reconfigure *change, uint32_t che
     return change->member == checker && (change->change == CHANGE_REMOVE || change->change == CHANGE_KEY);
 }
 
-/* Whether a member has voted for something that can let this checker's check lapse. */
+/* Whether a member has voted for something that can let this checker's check lapse, or have it drawn again. */
 static bool check_form_votes_against(const struct machine *machine, uint32_t voter, struct slice jury,
                                      uint32_t checker) {
     const struct slice name = slice_of_text(machine_roster(machine)->names[checker]);
+    const bool ends_by_terms = machine_roster(machine)->rules < RULES_LASTING_CHECKS;
     struct reconfigure change;
     struct slice bytes;
     struct item item;
     for (uint32_t i = 0; machine_topic_proposal(machine, voter, i, &item, &bytes); i++)
         if (slice_equal(item.topic.name, jury) &&
-            (item.topic.is_end || !checkers_have(&item.topic.terms.jury.checkers, name)))
+            (item.topic.is_end || (ends_by_terms && !checkers_have(&item.topic.terms.jury.checkers, name))))
             return true;
     return machine_proposal(machine, voter, &change) == STATUS_OK && check_form_is_against(&change, checker);
 }
@@ -123,7 +124,7 @@ static enum status check_form_check_votes(const struct machine *machine, struct 
     return refusal_say(
         ret_refusal, STATUS_CONFLICT,
         "%" PRIu32
-        " members have voted to end this jury, or to replace this checker or its key, which could let a check lapse; "
+        " members have voted to end this jury, or to remove or replace this checker or its key, which could spoil a check; "
         "have that vote finished or withdrawn first (credimus topic list, credimus member list)",
         votes);
 }

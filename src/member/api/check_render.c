@@ -29,10 +29,19 @@ void check_render_open(struct text *text, const struct machine *machine, const s
     const char *before = "";
     check_json_put(text, &open->record);
     check_json_put_time(text, "lapses", open->lapses_us);
+    text_format(text, ", \"lasting\": %s", open->record.is_strict ? "true" : "false");
     text_put_text(text, ", \"waits_for\": [");
     for (uint32_t m = 0; m < roster->members; m++) {
         enum check_step step;
         if (!roster_has(roster, m) || !open_check_awaits(open, m, &step)) continue;
+        text_put_text(text, before);
+        text_put_string(text, slice_of_text(roster->names[m]));
+        before = ", ";
+    }
+    text_put_text(text, "], \"abandoned_by\": [");
+    before = "";
+    for (uint32_t m = member_set_next(&open->abandoning, 0); m < MEMBERS_MAX;
+         m = member_set_next(&open->abandoning, m + 1)) {
         text_put_text(text, before);
         text_put_string(text, slice_of_text(roster->names[m]));
         before = ", ";

@@ -4,7 +4,9 @@
 
 #include "base/check.h"
 #include "http/state.h"
+#include "index/jury_search.h"
 #include "machine/check_reads.h"
+#include "machine/topic_reads.h"
 
 enum {
     DESK_PATIENCE_MS = 10000, /* for one box from peers, and before a job that has failed is tried again */
@@ -53,7 +55,20 @@ static bool desk_is_about(const struct desk_job *job, const struct group_check *
 
 static uint64_t desk_age_ms(const struct desk_job *job) { return uv_now(job->http->loop) - job->since_ms; }
 
+static void desk_note_result(const struct desk_job *job) {
+    const struct jury_link *link = &job->file.check.link;
+    struct check_note *note =
+        check_notes_take(&job->http->desk.notes, http_machine(job->http), slice_of_text(link->topic), link->jury);
+    if (note == NULL) return;
+    if (job->file.check.stage < CHECK_FINAL) note->without_ballots = job->status == STATUS_MISSING ? link->number : 0;
+    if (job->product != PRODUCT_AUDIT) return;
+    note->audited = link->number;
+    if (job->status == STATUS_OK) note->differing = 0;
+    if (job->status == STATUS_DIVERGED) note->differing = link->number;
+}
+
 static void desk_finish(struct desk_job *job) {
+    desk_note_result(job);
     job->stage = JOB_DONE;
     job->since_ms = uv_now(job->http->loop);
     job->http->has_news_for_reads = true;
@@ -136,8 +151,9 @@ static void desk_submit(struct http *http, const struct text *item) {
 
 static void desk_tend_summary(struct http *http, struct check_desk *desk) {
     const struct desk_job *job = desk->jobs[0];
-    if (job == NULL) {
+    if (job == NULL || job->product == PRODUCT_AUDIT) {
         const struct open_check *owed = desk_find_owed(http, &desk->next_jury);
+        if (owed != NULL || (job != NULL && job->stage == JOB_DONE)) desk_drop(&desk->jobs[0]);
         if (owed != NULL) desk->jobs[0] = desk_new_job(http, &owed->record, PRODUCT_SUMMARY);
         return;
     }
@@ -146,6 +162,36 @@ static void desk_tend_summary(struct http *http, struct check_desk *desk) {
         desk_drop(&desk->jobs[0]);
     else if (job->stage == JOB_DONE && job->status == STATUS_OK)
         desk_submit(http, &job->file.product);
+}
+
+/* Audits. More than f liars can make any summary final, and the others would sign it like any block. */
+
+/* NULL if there is nothing to do for this jury, or its record is not in the log. */
+static struct desk_job *desk_new_audit(struct http *http, const struct record_topic *jury) {
+    const struct machine *machine = http_machine(http);
+    const struct open_check *open = machine_open_check(machine, jury->name);
+    struct check_note *note = check_notes_take(&http->desk.notes, machine, jury->name, jury->caseload.since_height);
+    const uint64_t number = jury->checks.last_final;
+    struct group_check check;
+    uint64_t leaf;
+    if (open != NULL && open->record.is_strict && note->first_strict == 0)
+        note->first_strict = open->record.link.number;
+    if (note->audited == number || http->desk.jobs[0] != NULL) return NULL;
+    const enum status status =
+        jury_find_check(&http_index(http)->source, machine_checks(machine, jury->name), number, &leaf, &check);
+    if (status != STATUS_OK) return NULL;
+    check.is_strict = note->first_strict > 0 && number >= note->first_strict;
+    return desk_new_job(http, &check, PRODUCT_AUDIT);
+}
+
+static void desk_tend_audits(struct http *http, struct check_desk *desk) {
+    const struct machine *machine = http_machine(http);
+    if (desk->audited_height == machine_height(machine) || http->is_closing) return;
+    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);) {
+        struct desk_job *job = topic.record.checks.opened > 0 ? desk_new_audit(http, &topic.record) : NULL;
+        if (job != NULL) desk->jobs[0] = job;
+    }
+    if (desk->jobs[0] == NULL) desk->audited_height = machine_height(machine);
 }
 
 /* The desk. */
@@ -186,6 +232,7 @@ void check_desk_step(struct http *http) {
             desk_drop(&desk->jobs[i]);
     }
     desk_tend_summary(http, desk);
+    desk_tend_audits(http, desk);
     struct desk_job *job = desk_choose(desk);
     if (job != NULL) desk_gather(job);
 }

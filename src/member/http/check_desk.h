@@ -1,20 +1,24 @@
 /* Each member owes the group a summary of every answered spot check, and readers want samples and tables. None is stored: all are computed from
  * the log (index/check_file.h). The **desk** gathers for one job at a time, and has a thread of the loop's pool do the computing.
+ * While it owes nothing, it **audits** each jury's last final check: it computes that summary, and notes if the group's is another.
  *
  * Invariant: the summary has a place and a thread of its own, and comes first, so no reader can hold it up. */
 #ifndef HTTP_CHECK_DESK_H
 #define HTTP_CHECK_DESK_H
 
+#include "http/check_notes.h"
 #include "index/check_file.h"
 
 struct http;
 
-/* The first is for the summary. */
+/* The first is for the summary, or for an audit. */
 enum { DESK_JOBS = 4 };
 
 struct check_desk {
     struct desk_job *jobs[DESK_JOBS];
-    uint32_t next_jury; /* where the search for a summary that is owed goes on */
+    uint32_t next_jury;      /* where the search for a summary that is owed goes on */
+    uint64_t audited_height; /* at which it last found nothing to audit */
+    struct check_notes notes;
 };
 
 /* Borrowed until the loop goes on. STATUS_BUSY: ask again when there is news. STATUS_MISSING: neither this member nor a peer has the

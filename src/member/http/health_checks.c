@@ -58,6 +58,61 @@ static void health_checks_add_lapsed(const struct health_checks_jury *jury) {
     health_checks_say(jury, kind, &detail);
 }
 
+static void health_checks_add_differing(const struct health_checks_jury *jury, const struct check_note *note) {
+    static const struct health_kind kind = {
+        "check_differs", HEALTH_CRITICAL, "A SPOT CHECK'S RESULT IS DISPUTED",
+        "Either this machine is faulty, or a third of the members lie. Don't rely on that check. "
+        "Save it with credimus certificate MEMBER_DIR --topic TOPIC --spot-check last --ballots, and verify that on another machine. "
+        "This ends when a later check agrees."};
+    struct text detail = {0};
+    if (note == NULL || note->differing == 0) return;
+    text_format(&detail,
+                "this member computes another summary of spot check %" PRIu64 " than the group has made final",
+                note->differing);
+    health_checks_say(jury, kind, &detail);
+}
+
+/* Only a notice, and only where there are immediate verdicts to judge: small samples are in order, unless a gate relies on them. */
+static void health_checks_add_unclear(const struct health_checks_jury *jury) {
+    static const struct health_kind kind = {
+        "check_unclear", HEALTH_OK, "A JURY'S BOUND IS UNCONFIRMED",
+        "Its checked table keeps the bound, but credimus gate --checked-within stays closed. "
+        "A check can confirm a bound of 1 in K once it has 10 K drawn cases whose ballots had odds, and by class as many of each class. "
+        "Cases that fit no class count against it, so propose a new jury for a new class."};
+    struct text detail = {0};
+    if (jury->topic->checks.finding != FINDING_UNCLEAR ||
+        machine_docket(jury->machine, jury->topic->name)->decided == 0)
+        return;
+    text_format(&detail, "spot check %" PRIu64 " could not tell whether the immediate verdicts keep their bound",
+                jury->topic->checks.ended);
+    health_checks_say(jury, kind, &detail);
+}
+
+static bool health_checks_add_no_checker(const struct health_checks_jury *jury) {
+    static const struct health_kind kind = {
+        "check_no_checker", HEALTH_WARNING, "A JURY HAS NO CHECKER",
+        "A quorum names another with: credimus topic propose MEMBER_DIR TOPIC --checkers NAME"};
+    const struct roster *roster = machine_roster(jury->machine);
+    struct text detail = {0};
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && machine_is_checker(jury->machine, jury->topic, m)) return false;
+    text_put_text(&detail,
+                  "nobody can open a spot check, since each checker has left the group or has a proof against it");
+    health_checks_say(jury, kind, &detail);
+    return true;
+}
+
+static void health_checks_add_without_ballots(const struct health_checks_jury *jury, const struct open_check *open) {
+    static const struct health_kind kind = {
+        "check_no_ballots", HEALTH_WARNING, "A SPOT CHECK LACKS ITS BALLOTS",
+        "Start any member that may still have them. If they are lost, its checker makes way for the next check with: "
+        "credimus spot-check MEMBER_DIR --topic TOPIC --abandon"};
+    struct text detail = {0};
+    text_format(&detail, "neither this member nor those that it reaches have the ballots of spot check %" PRIu64,
+                open->record.link.number);
+    health_checks_say(jury, kind, &detail);
+}
+
 static void health_checks_put_awaited(struct text *text, const struct roster *roster, const struct open_check *open) {
     uint32_t count = 0;
     for (uint32_t m = 0; m < roster->members; m++) {
@@ -81,7 +136,7 @@ static void health_checks_add_open(const struct health_checks_jury *jury, const 
         "check_waits", jury->now_us >= open->record.opened_us + patience_us ? HEALTH_WARNING : HEALTH_OK,
         "A SPOT CHECK WAITS",
         awaits_person
-            ? "Its checker gets the same sample again with: credimus spot-check MEMBER_DIR --topic TOPIC --draw auto -o sample.csv"
+            ? "If no answers will come, its checker or a quorum can end it with --abandon. Its checker gets the same sample again with: credimus spot-check MEMBER_DIR --topic TOPIC --draw auto -o sample.csv"
             : "Members take this step by themselves. See whether those are running, and whether they call themselves well."};
     char time[RFC3339_BYTES];
     struct text detail = {0};
@@ -106,17 +161,24 @@ static void health_checks_add_overdue(const struct health_checks_jury *jury) {
     health_checks_say(jury, kind, &detail);
 }
 
-void health_checks_add(const struct machine *machine, uint64_t now_us, json_t *troubles) {
+void health_checks_add(const struct machine *machine, const struct check_notes *notes, uint64_t now_us,
+                       json_t *troubles) {
     for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);) {
         struct health_checks_jury jury = {machine, &topic.record, "", now_us, troubles};
         if (!topic_has_checkers(&topic.record.terms)) continue;
         memcpy(jury.name, topic.record.name.data, topic.record.name.bytes);
         const struct open_check *open = machine_open_check(machine, topic.record.name);
+        const struct check_note *note = check_notes_find(notes, &topic.record);
+        health_checks_add_differing(&jury, note);
         health_checks_add_broken(&jury);
+        health_checks_add_unclear(&jury);
         health_checks_add_lapsed(&jury);
-        if (open != NULL)
+        const bool has_checker = !health_checks_add_no_checker(&jury);
+        if (open != NULL && note != NULL && note->without_ballots == open->record.link.number)
+            health_checks_add_without_ballots(&jury, open);
+        else if (open != NULL)
             health_checks_add_open(&jury, open);
-        else
+        else if (has_checker)
             health_checks_add_overdue(&jury);
     }
 }

@@ -4,10 +4,12 @@
 
 #include <jansson.h>
 
+#include "http/check_notes.h"
 #include "machine/machine.h"
 #include "text/text.h"
 
-void health_checks_add(const struct machine *machine, uint64_t now_us, json_t *troubles);
+void health_checks_add(const struct machine *machine, const struct check_notes *notes, uint64_t now_us,
+                       json_t *troubles);
 /* The counts of each jury's checks. */
 void health_checks_put_metrics(struct text *text, const struct machine *machine);
 

@@ -151,7 +151,7 @@ static json_t *health_list_make(struct http *http, const struct situation *situa
     for (size_t i = 0; i < json_array_size(juries); i++)
         health_list_add_jury(json_array_get(juries, i), http->self, troubles);
     health_dissent_add(http_machine(http), http->self, troubles);
-    health_checks_add(http_machine(http), http_now(http).wall_us, troubles);
+    health_checks_add(http_machine(http), &http->desk.notes, http_now(http).wall_us, troubles);
     MUST(json_array_extend(troubles, of_hosts));
     if (has_record) sources_judge(http, troubles);
     for (size_t i = 0; i < json_array_size(troubles); i++)

@@ -167,9 +167,13 @@ void questions_handle_lookup(struct request *request) {
 
 /* One question. */
 
+bool questions_may_come(struct http *http) {
+    return http_index(http)->store.position.lacked_leaves > replica_lost_before(http_replica(http));
+}
+
 /* The state still has its id, so nobody should wait for a first vote. */
 static void questions_answer_lost(struct request *request) {
-    const bool may_come = http_index(request->http)->store.position.lacked_leaves > 0;
+    const bool may_come = questions_may_come(request->http);
     struct refusal refusal;
     struct text text = {0};
     (void)refusal_say(&refusal, STATUS_UNKNOWN_QUESTION,

@@ -77,6 +77,8 @@ void cache_free(struct http *http);
 /* questions.c */
 /* The question that the path names. False: there is none, and the request waits or is answered. */
 bool questions_find(struct request *request, struct index_question *ret_question);
+/* Whether leaves that the log lacks may still come from peers. */
+bool questions_may_come(struct http *http);
 void questions_handle_list(struct request *request);
 void questions_handle_lookup(struct request *request);
 void questions_handle_history(struct request *request);

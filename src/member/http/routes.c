@@ -118,6 +118,8 @@ const struct route routes[] = {
     {"GET", "/v1/topics/{topic}/spot-checks/{check}", ROLE_READ, .scope = SCOPE_TOPIC, .handle = spot_checks_handle_one,
         .keys = {key_topic, spot_checks_key}, .is_volatile = true, .arguments = {{"sample", &spot_checks_sample, "false"}}},
     {"POST", "/v1/topics/{topic}/spot-checks/{check}/answers", ROLE_WRITE, .scope = SCOPE_TOPIC, .handle = spot_checks_handle_answers,
+        .keys = {key_topic, spot_checks_key}, .worst_disk = HTTP_DISK_LOW, .arguments = {ROUTE_ACK("committed"), {"doubt", &spot_checks_doubt, "false"}}},
+    {"POST", "/v1/topics/{topic}/spot-checks/{check}/abandon", ROLE_WRITE, .scope = SCOPE_TOPIC, .handle = spot_checks_handle_abandon,
         .keys = {key_topic, spot_checks_key}, .worst_disk = HTTP_DISK_LOW, .arguments = {ROUTE_ACK("committed")}},
     {"GET", "/v1/topics/{topic}/spot-checks/{check}/certificate", ROLE_READ, .scope = SCOPE_TOPIC, .handle = spot_checks_handle_certificate,
         .keys = {key_topic, spot_checks_key}, .is_volatile = true, .arguments = {{"ballots", &dockets_ballots, "false"}, ROUTE_FIRST_EPOCH}},

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <sys/random.h>
 
+#include "api/check_doubt.h"
 #include "api/check_form.h"
 #include "api/check_render.h"
 #include "api/render.h"
@@ -47,6 +48,11 @@ static enum status spot_checks_take_sample(struct request *request, const char *
     return argument_take_bool(value, &request->check.has_sample);
 }
 
+static enum status spot_checks_take_doubt(struct request *request, const char *value) {
+    return argument_take_bool(value, &request->check.doubts);
+}
+
+const struct argument_kind spot_checks_doubt = {spot_checks_take_doubt, "true or false"};
 const struct argument_kind spot_checks_until = {spot_checks_take_until, "a whole number from 1"};
 const struct argument_kind spot_checks_limit = {spot_checks_take_limit, "a whole number from 1 to 100"};
 const struct argument_kind spot_checks_sample = {spot_checks_take_sample, "true or false"};
@@ -81,7 +87,7 @@ static enum status spot_checks_read(const struct request *request, uint64_t numb
 
 /* A gate waits for one that may still come. */
 static void spot_checks_answer_lacked(struct request *request) {
-    const bool may_come = http_index(request->http)->store.position.lacked_leaves > 0;
+    const bool may_come = questions_may_come(request->http);
     struct refusal refusal;
     struct text text = {0};
     (void)refusal_say(&refusal, STATUS_NOT_FOUND,
@@ -109,16 +115,21 @@ static bool spot_checks_find(struct request *request, struct found_check *found)
     return false;
 }
 
+/* Votes are wanted by a write, which can wait only for its items. */
 static bool spot_checks_get(struct request *request, const struct group_check *check, enum check_product product,
                             struct slice *ret_product) {
     const enum status status = check_desk_ask(request->http, check, product, ret_product);
     if (status == STATUS_OK) return true;
-    if (status == STATUS_MISSING)
+    if (status == STATUS_MISSING && check->stage < CHECK_FINAL)
+        answer_sentence(
+            request, STATUS_NOT_FOUND,
+            "neither this member nor those that it reaches have the ballots of that spot check. If they are lost, abandon it, so that the next can begin");
+    else if (status == STATUS_MISSING)
         answer_sentence(request, STATUS_NOT_FOUND,
                         "neither this member nor those that it reaches have the ballots of that spot check");
     else if (status == STATUS_DIVERGED)
         answer_sentence(request, STATUS_CONFLICT, "this member computes another table than the group has certified");
-    else if (status != STATUS_BUSY || !waiting_add(request, SPOT_CHECKS_WAIT_MS))
+    else if (status != STATUS_BUSY || product == PRODUCT_VOTES || !waiting_add(request, SPOT_CHECKS_WAIT_MS))
         answer_sentence(request, STATUS_BUSY,
                         "this member is still working on that spot check; try again in a moment");
     return false;
@@ -249,6 +260,23 @@ static enum status spot_checks_take_answers(const struct request *request, const
                        check->link.number);
 }
 
+static void spot_checks_acknowledge_repeat(struct request *request) {
+    request->submission = (struct submission){
+        .duplicates = 1, .is_executed = true, .height = machine_height(http_machine(request->http))};
+    writes_await(request);
+}
+
+static bool spot_checks_trust_answers(struct request *request, const struct group_check *check,
+                                      const int8_t *answers) {
+    struct refusal refusal;
+    struct slice votes;
+    if (!request->check.doubts) return true;
+    if (!spot_checks_get(request, check, PRODUCT_VOTES, &votes)) return false;
+    if (check_doubt_answers(check, answers, votes, &refusal) == STATUS_OK) return true;
+    answer_refusal(request, &refusal);
+    return false;
+}
+
 void spot_checks_handle_answers(struct request *request) {
     int8_t answers[CHECK_SAMPLE_MAX] = {0};
     struct found_check found;
@@ -257,12 +285,25 @@ void spot_checks_handle_answers(struct request *request) {
     if (spot_checks_take_answers(request, &found.record, answers, &refusal) != STATUS_OK) {
         answer_refusal(request, &refusal);
     } else if (found.record.has_answers) {
-        request->submission = (struct submission){
-            .duplicates = 1, .is_executed = true, .height = machine_height(http_machine(request->http))};
-        writes_await(request);
-    } else {
+        spot_checks_acknowledge_repeat(request);
+    } else if (spot_checks_trust_answers(request, &found.record, answers)) {
         writes_submit_drafted(request,
                               &(struct draft){.item = group_check_item(&found.record, CHECK_ANSWER,
                                                                        slice_of(answers, found.record.size))});
     }
+}
+
+void spot_checks_handle_abandon(struct request *request) {
+    struct found_check found;
+    if (!spot_checks_find(request, &found)) return;
+    if (found.record.stage == CHECK_FINAL)
+        answer_sentence(request, STATUS_CONFLICT, "that spot check is final, so it can't be abandoned");
+    else if (found.open == NULL || member_set_has(&found.open->abandoning, http_self(request->http)))
+        spot_checks_acknowledge_repeat(request);
+    else if (machine_roster(http_machine(request->http))->rules < RULES_LASTING_CHECKS)
+        answer_sentence(request, STATUS_OLDER_RULES,
+                        "abandoning a spot check needs rules 12, to which the members can vote to move");
+    else
+        writes_submit_drafted(
+            request, &(struct draft){.item = group_check_item(&found.record, CHECK_ABANDON, slice_of("", 0))});
 }

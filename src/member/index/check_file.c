@@ -39,6 +39,12 @@ static void check_file_put_sample(struct text *text, const struct group_table *t
     text_put_text(text, "]");
 }
 
+static void check_file_put_votes(struct text *text, const struct group_table *table) {
+    for (uint32_t m = 0; m < table->votes.members_count; m++)
+        for (uint32_t i = 0; i < table->check->size; i++)
+            text_put(text, &table->votes.members[m].answers[table->drawn[i]], 1);
+}
+
 static void check_file_put_summary(struct text *text, const struct group_table *table) {
     uint8_t value[CHECK_VALUE_BYTES_MAX], bytes[ITEM_BYTES_MAX];
     struct writer summary = writer_of(value, sizeof value), writer = writer_of(bytes, sizeof bytes);
@@ -65,10 +71,10 @@ static enum status check_file_produce(struct check_file *file, enum check_produc
                                       struct group_table *table) {
     const struct slice boxes = slice_of(file->boxes.data, file->boxes.bytes);
     TRY(group_table_draw(&file->check, boxes, table));
-    if (product == PRODUCT_SAMPLE)
-        check_file_put_sample(&file->product, table);
-    else
-        group_table_decide(table);
+    if (product == PRODUCT_SAMPLE) check_file_put_sample(&file->product, table);
+    if (product == PRODUCT_VOTES) check_file_put_votes(&file->product, table);
+    if (product >= PRODUCT_AUDIT) group_table_decide(table);
+    if (product == PRODUCT_AUDIT && !group_table_agrees(table)) return STATUS_DIVERGED;
     if (product == PRODUCT_SUMMARY) check_file_put_summary(&file->product, table);
     if (product >= PRODUCT_ROWS) TRY(check_file_put_rows(&file->product, table));
     for (struct reader rest = reader_of(boxes); product == PRODUCT_BALLOTS && rest.bytes > 0;) {

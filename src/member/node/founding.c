@@ -15,6 +15,7 @@
 #include "ledger/begin.h"
 #include "ledger/gaps.h"
 #include "ledger/retention.h"
+#include "machine/topic_reads.h"
 #include "node/state.h"
 
 static void founding_put_chunk(void *context, struct slice chunk) {
@@ -37,7 +38,13 @@ static enum status founding_fill_ledger(struct node *node, const struct machine 
     return status == STATUS_OK ? ledger_commit(node->ledger) : status;
 }
 
-static enum status founding_from_state(struct node *node, struct slice state) {
+static bool founding_has_checks(const struct machine *machine) {
+    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);)
+        if (topic.record.checks.opened > 0) return true;
+    return false;
+}
+
+static enum status founding_from_state(struct node *node, struct slice state, bool *ret_has_checks) {
     const struct genesis *genesis = &node->config->genesis;
     size_t bytes = machine_bytes(genesis);
     void *memory = region_take(bytes);
@@ -46,6 +53,7 @@ static enum status founding_from_state(struct node *node, struct slice state) {
     machine_supply(machine, region_take);
     enum status status = machine_found(machine, state);
     if (status == STATUS_OK) status = founding_fill_ledger(node, machine);
+    if (status == STATUS_OK) *ret_has_checks = founding_has_checks(machine);
     machine_give_back(machine, region_give);
     region_give(memory, bytes);
     return status;
@@ -87,7 +95,7 @@ bool node_lacks_founding(const struct node *node) {
            config_path(config->directory, FOUNDING_FILE, path, sizeof path) == STATUS_OK && access(path, F_OK) != 0;
 }
 
-static enum status founding_begin_ledger(struct node *node) {
+static enum status founding_begin_ledger(struct node *node, bool *ret_has_checks) {
     char path[CONFIG_PATH_BYTES];
     struct slice state;
     if (ledger_height(node->ledger) > 0) return STATUS_OK;
@@ -95,7 +103,7 @@ static enum status founding_begin_ledger(struct node *node) {
     if (!genesis_succeeds(&node->config->genesis)) return expect_no_state(path);
     enum status status = read_state(node, path, &state);
     if (status == STATUS_OK) {
-        status = founding_from_state(node, state);
+        status = founding_from_state(node, state, ret_has_checks);
         free((void *)(uintptr_t)state.data);
     }
     if (status == STATUS_OK) {
@@ -157,11 +165,14 @@ static enum status founding_read_log(struct node *node, FILE *file) {
     return ledger_commit(node->ledger);
 }
 
+/* A member that prunes reads the old log only once, and only for the sake of spot checks. Pruning then spares what they need. */
 enum status node_found(struct node *node) {
     char path[CONFIG_PATH_BYTES];
+    bool has_checks = false;
     if (node_lacks_founding(node)) return STATUS_OK;
-    TRY(founding_begin_ledger(node));
-    if (!genesis_succeeds(&node->config->genesis) || retention_drops_log(node->config->retain)) return STATUS_OK;
+    TRY(founding_begin_ledger(node, &has_checks));
+    if (!genesis_succeeds(&node->config->genesis) || (retention_drops_log(node->config->retain) && !has_checks))
+        return STATUS_OK;
     TRY(config_path(node->config->directory, FOUNDING_LOG_FILE, path, sizeof path));
     FILE *file = fopen(path, "rbe");
     if (file == NULL && errno != ENOENT) node_log(LOG_WARNING, "can't open %s: %s", path, strerror(errno));

@@ -267,24 +267,30 @@ static enum status choose_members(struct refounding *refounding) {
 
 static void refound_put_chunk(void *context, struct slice chunk) { writer_put(context, chunk.data, chunk.bytes); }
 
-/* What checks_refound is about to drop. Of the cases that wait, it sees only as many as one check takes. */
-static uint64_t refound_count_unchecked(const struct machine *machine) {
+/* The cases that checks_refound is about to skip; it sees only as many as one check takes. */
+static uint64_t refound_count_waiting(const struct machine *machine) {
     uint64_t cases = 0;
-    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);) {
-        if (!topic_has_checkers(&topic.record.terms)) continue;
-        const struct open_check *open = machine_open_check(machine, topic.record.name);
-        if (open != NULL) cases += group_check_cases(&open->record);
-        if (machine_roster(machine)->rules >= RULES_LASTING_CHECKS)
+    for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);)
+        if (topic_has_checkers(&topic.record.terms) && machine_roster(machine)->rules >= RULES_LASTING_CHECKS)
             cases += machine_unchecked(machine, topic.record.name);
-    }
+    return cases;
+}
+
+/* Those of the open checks that it has doomed, or whose ballots the given ledgers lack. */
+static uint64_t refound_count_lapsing(const struct machine *machine, uint64_t log_lacks) {
+    const struct open_check *open;
+    uint64_t cases = 0;
+    for (uint32_t next = 0; (open = machine_open_check_next(machine, &next)) != NULL;)
+        if (open->lapses_us == 0 || open->record.until.leaf < log_lacks) cases += group_check_cases(&open->record);
     return cases;
 }
 
 static enum status write_state(struct refounding *refounding) {
     char path[CONFIG_PATH_BYTES];
     struct machine *machine = refounding->state.machine;
-    refounding->unchecked = refound_count_unchecked(machine);
+    refounding->unchecked = refound_count_waiting(machine);
     machine_refound(machine, &refounding->heir);
+    refounding->unchecked += refound_count_lapsing(machine, refounding->log.end);
     uint64_t bytes = machine_snapshot_bytes(machine);
     uint8_t *data = malloc(bytes);
     if (data == NULL)

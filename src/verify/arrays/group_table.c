@@ -243,6 +243,18 @@ void group_table_decide(struct group_table *table) {
     group_table_sum_up(work);
 }
 
+/* A record that is read does not say whether its finding was strict, so either rule may give "unclear". */
+bool group_table_agrees(struct group_table *table) {
+    const struct group_check *check = table->check;
+    uint8_t bytes[2][CHECK_VALUE_BYTES_MAX];
+    struct writer certified = writer_of(bytes[0], sizeof bytes[0]), found = writer_of(bytes[1], sizeof bytes[1]);
+    if (check->summary.immediate.finding == FINDING_UNCLEAR)
+        table->summary.immediate = group_table_finding_since(table, 0);
+    check_summary_put(&certified, check, &check->summary);
+    check_summary_put(&found, check, &table->summary);
+    return slice_equal(writer_slice(&certified), writer_slice(&found));
+}
+
 /* From a certificate. */
 
 size_t group_table_repeat_bytes(const struct group_check *check, struct slice lines) {
@@ -250,16 +262,9 @@ size_t group_table_repeat_bytes(const struct group_check *check, struct slice li
 }
 
 enum status group_table_repeat(const struct group_check *check, struct slice lines, struct group_table *table) {
-    uint8_t bytes[2][CHECK_VALUE_BYTES_MAX];
     struct writer boxes = writer_of((uint8_t *)table + group_table_bytes(check, lines.bytes), lines.bytes);
-    struct writer certified = writer_of(bytes[0], sizeof bytes[0]), found = writer_of(bytes[1], sizeof bytes[1]);
     for (struct slice box; lines.bytes > 0;) TRY(certificate_next_piece(&lines, "box", &boxes, &box));
     TRY(group_table_draw(check, writer_slice(&boxes), table));
     group_table_decide(table);
-    /* The record does not say whether its finding was strict, so either rule may give "unclear". */
-    if (check->summary.immediate.finding == FINDING_UNCLEAR)
-        table->summary.immediate = group_table_finding_since(table, 0);
-    check_summary_put(&certified, check, &check->summary);
-    check_summary_put(&found, check, &table->summary);
-    return slice_equal(writer_slice(&certified), writer_slice(&found)) ? STATUS_OK : STATUS_CONFLICT;
+    return group_table_agrees(table) ? STATUS_OK : STATUS_CONFLICT;
 }

@@ -33,6 +33,9 @@ struct check_row group_table_row(const struct group_table *table, uint32_t row);
 /* The strict finding on those drawn cases of a decided table that were sealed at or after this second. */
 struct check_immediate group_table_finding_since(const struct group_table *table, uint64_t since_s);
 
+/* Whether a decided table has the summary of its final record. */
+bool group_table_agrees(struct group_table *table);
+
 /* Both steps for the `box` lines of a verified certificate. STATUS_CONFLICT if that gives another summary than the record has. */
 size_t group_table_repeat_bytes(const struct group_check *check, struct slice lines);
 enum status group_table_repeat(const struct group_check *check, struct slice lines,

@@ -198,6 +198,13 @@ static void deliver_print_cases(const struct delivery *delivery) {
                       ". The earlier ones count, since a ballot can't be changed",
                       delivery->different);
     if (lost > 0) importer_note(delivery->importer, "%s", delivery->why);
+    if (delivery->accepted > delivery->refused) return;
+    (void)fflush(stdout);
+    importer_note(
+        delivery->importer, "warning: nothing was accepted%s",
+        delivery->duplicates > 0
+            ? ". If these cases are new, they need new ids; otherwise this is a file that was imported before"
+            : "");
 }
 
 enum status deliver_report(const struct delivery *delivery, const struct tally *tally) {
