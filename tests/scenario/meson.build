@@ -85,9 +85,9 @@ foreach name, arguments : {
     + arguments, suite: ['scenario', 'slow'])
 endforeach
 
-# Keys change so often that most seeds replace a checker's between its draw and its answers.
-test('a drawn spot check outlasts the key of its checker', sweep, args: ['--members', '4', '--checks', '--changes', '120', '--seconds', '30',
-  '--seeds', '4', '--shrink', '0'], suite: ['scenario', 'slow'])
+test('spot checks outlast ordinary events at each stage', python, args: [files('check_events.py'), sweep], suite: ['scenario', 'slow'])
+test('a run without any spot check fails', sweep, args: ['--members', '4', '--checks', '--every', '0', '--seconds', '1', '--shrink', '0'],
+  should_fail: true, suite: ['scenario', 'slow'])
 
 # The sweep's stand-in signatures must not hide this attack.
 foreach version : ['3', '4']

@@ -91,7 +91,7 @@ static const struct option_spec options[] = {
      0},
     {"jumps", "N", "with --hosts: how often a minute clocks jump by hours or years, or members are off for days", 0},
     {"successors", "N",
-     "with --hosts: how often a minute the members take a backup, go on from one, or drop a partner", 0},
+     "with --hosts or --checks: how often a minute the members take a backup, go on from one, or drop a partner", 0},
     {"images", "N", "with --hosts: how often a minute a member's machine is saved as an image, or goes back to one",
      0},
     {"prune", NULL, "every other member forgets which batches it executed, as after pruning", 0},
@@ -120,6 +120,18 @@ static int run_script(const char *path) {
 }
 
 /* --- what a run came to --- */
+
+static json_t *sim_check_events_json(const struct sim_report *report) {
+    static const char *const names[CHECK_EVENTS] = {"new_key", "other_checker", "restore", "successor"};
+    json_t *json = json_object();
+    for (size_t event = 0; event < CHECK_EVENTS; event++) {
+        json_t *stages = json_array();
+        for (size_t stage = 0; stage < SIM_CHECK_STAGES; stage++)
+            MUST(json_array_append_new(stages, json_integer((json_int_t)report->check_events[event][stage])));
+        MUST(json_object_set_new(json, names[event], stages));
+    }
+    return json;
+}
 
 static void sim_print_json(const struct sim_report *report, uint64_t seed, const char *root, bool has_hosts) {
     const struct {
@@ -151,6 +163,7 @@ static void sim_print_json(const struct sim_report *report, uint64_t seed, const
                                  json_pack("{s:I, s:I, s:I, s:I}", "bans", (json_int_t)report->bans, "deltas",
                                            (json_int_t)report->deltas, "refused", (json_int_t)report->refused,
                                            "blocks", (json_int_t)report->blocks)));
+    if (report->opened_checks > 0) MUST(json_object_set_new(json, "check_events", sim_check_events_json(report)));
     MUST(json_object_set_new(json, "root", json_string(root)));
     command_print_numbered_json("seed", seed, json);
     fflush(stdout); /* so that a reader knows which seed is next */
@@ -346,9 +359,11 @@ static int sim_read_hosts(const struct invocation *invocation, struct sim_config
     code = sim_option_number(invocation, OPTION_IMAGES, 0, 600, 0, &images, code);
     if (code != COMMAND_DONE) return code;
     const char *going_back = successors > 0 ? "successors" : "images";
-    if (hosts == 0 && jumps + successors + images > 0)
-        return command_misuse(invocation, "--%s needs --hosts", jumps > 0 ? "jumps" : going_back);
-    if (hosts == 0) return COMMAND_DONE;
+    if (hosts == 0 && jumps + images + (config->has_checks ? 0 : successors) > 0)
+        return command_misuse(invocation, "--%s needs --hosts",
+                              jumps > 0    ? "jumps"
+                              : images > 0 ? "images"
+                                           : going_back);
     if (successors + images > 0 &&
         (option_given(invocation, OPTION_BYZANTINE) || option_given(invocation, OPTION_CHANGES) ||
          option_given(invocation, OPTION_EXTERNAL)))
@@ -356,6 +371,7 @@ static int sim_read_hosts(const struct invocation *invocation, struct sim_config
     config->images = (uint32_t)images;
     config->successors = (uint32_t)successors;
     config->jumps = (uint32_t)jumps;
+    if (hosts == 0) return COMMAND_DONE;
     if (config->rules < RULES_WITNESSES)
         return command_misuse(invocation, "--hosts needs rules %d or newer", RULES_WITNESSES);
     if (config->has_topics)

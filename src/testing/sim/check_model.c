@@ -6,6 +6,7 @@
 
 #include "arrays/group_table.h"
 #include "base/check.h"
+#include "base/rules.h"
 #include "conformal/lottery.h"
 #include "machine/check_reads.h"
 #include "machine/topic_reads.h"
@@ -18,8 +19,10 @@ struct check_model {
     uint64_t ended, taken;
     bool is_open;
     struct open_check open;         /* as the last height left it */
-    uint8_t checker_key[KEY_BYTES]; /* at its opening */
-    bool has_lapsed;                /* in this height, as `lapsed` */
+    uint8_t checker_key[KEY_BYTES]; /* as the last height left it, like the next */
+    bool is_checker;
+    bool has_succeeded; /* a successor has begun since the last height */
+    bool has_lapsed;    /* in this height, as `lapsed` */
     struct group_check lapsed;
 };
 
@@ -106,6 +109,7 @@ static struct hash check_model_opening(struct group_check check) {
     struct hash digest;
     check.stage = CHECK_COMMITTING;
     check.has_answers = false;
+    check.block = (struct hash){{0}};
     check.ended_us = 0;
     for (struct check_member *one = check.members; one < check.members + check.members_count; one++) {
         one->part = PART_NONE;
@@ -136,6 +140,7 @@ static const char *check_model_judge_parts(const struct group_check *before, con
 static const char *check_model_judge_step(const struct group_check *before, const struct group_check *after) {
     const struct hash openings[] = {check_model_opening(*before), check_model_opening(*after)};
     if (!hash_equal(&openings[0], &openings[1])) return "a spot check has changed since its opening";
+    if (!hash_equal(&before->block, &after->block)) return "a spot check is drawn again without a cause";
     if (after->stage < before->stage) return "a spot check has gone back";
     if (before->has_answers && (!after->has_answers || memcmp(before->answers, after->answers, after->size) != 0))
         return "a checker has changed its answers";
@@ -153,7 +158,30 @@ static bool check_model_has_honest_secret(const struct sim *sim, const struct op
     return false;
 }
 
-static void check_model_advance(struct sim *sim, struct check_model *model, const struct group_check *check) {
+static bool check_model_has_new_key(const struct sim_member *body, const struct check_model *model) {
+    const uint32_t checker = model->open.record.members[model->open.record.checker].place;
+    return memcmp(machine_roster(body->machine)->keys[checker], model->checker_key, KEY_BYTES) != 0;
+}
+
+/* Only a checker that has lost its secret unseen may have another draw, and then nobody keeps its part. */
+static void check_model_allow_new_draw(const struct sim_member *body, struct check_model *model,
+                                       const struct group_check *check) {
+    struct group_check *before = &model->open.record;
+    if (!model->is_open || !before->is_strict || group_check_is_drawn(before) ||
+        hash_equal(&before->block, &check->block))
+        return;
+    if (!model->has_succeeded && !check_model_has_new_key(body, model)) return;
+    before->block = check->block;
+    before->stage = CHECK_COMMITTING;
+    for (struct check_member *one = before->members; one < before->members + before->members_count; one++) {
+        one->part = PART_NONE;
+        one->said = (struct hash){{0}};
+    }
+}
+
+static void check_model_advance(struct sim_member *body, struct check_model *model, const struct group_check *check) {
+    struct sim *sim = body->sim;
+    check_model_allow_new_draw(body, model, check);
     const char *wrong = model->is_open ? check_model_judge_step(&model->open.record, check) : NULL;
     if (!model->is_open && group_check_is_drawn(check)) wrong = "a secret came out of turn";
     if (check->link.number != model->ended + 1 || check->after.number < model->taken)
@@ -170,7 +198,7 @@ static void check_model_end(struct sim_member *body, const struct group_check *c
     struct check_model *model = check_model_of(sim, check->link.jury);
     uint8_t bytes[CHECK_VALUE_BYTES_MAX];
     struct writer summary = writer_of(bytes, sizeof bytes);
-    check_model_advance(sim, model, check);
+    check_model_advance(body, model, check);
     model->has_lapsed = check->stage == CHECK_LAPSED && model->is_open;
     model->lapsed = *check;
     model->is_open = false;
@@ -188,18 +216,19 @@ static void check_model_end(struct sim_member *body, const struct group_check *c
         sim_violation(sim, "a spot check has a second table", "number %" PRIu64, check->link.number);
 }
 
-/* Nothing that liars do may let an honest member's check lapse. */
+/* Nothing that liars do may let an honest member's check lapse. Under the newest rules no ordinary event may either, while it is a member. */
 static bool check_model_may_lapse(const struct sim_member *body, const struct check_model *model) {
     const struct check_member *checker = &model->lapsed.members[model->lapsed.checker];
     const struct roster *roster = machine_roster(body->machine);
     struct machine_topic topic;
     if (model->open.lapses_us <= model->lapsed.ended_us) return true;
     if (machine_find_topic(body->machine, slice_of_text(SIM_JURY), &topic) != STATUS_OK) return true;
-    if (model->lapsed.has_answers) return false;
-    const bool needs_key = !model->open.record.is_strict || !group_check_is_drawn(&model->open.record);
-    return body->sim->liar[checker->place] || !roster_has(roster, checker->place) ||
-           (needs_key && memcmp(roster->keys[checker->place], model->checker_key, KEY_BYTES) != 0) ||
-           !checkers_have(&topic.record.terms.jury.checkers, slice_of_text(checker->name));
+    const bool is_lasting = model->open.record.is_strict, is_liars = body->sim->liar[checker->place];
+    if (is_lasting ? is_liars : model->has_succeeded) return true;
+    if (model->lapsed.has_answers) return is_liars && roster->rules >= RULES_LASTING_CHECKS;
+    if (is_liars || !roster_has(roster, checker->place)) return true;
+    return !is_lasting && (check_model_has_new_key(body, model) ||
+                           !checkers_have(&topic.record.terms.jury.checkers, slice_of_text(checker->name)));
 }
 
 void sim_check_model_leaf(struct sim_member *body, struct slice bytes) {
@@ -213,6 +242,31 @@ void sim_check_model_leaf(struct sim_member *body, struct slice bytes) {
         check_model_end(body, &check);
 }
 
+static void check_model_follow(struct sim_member *body, struct check_model *model, const struct open_check *open) {
+    struct sim *sim = body->sim;
+    const uint32_t checker = open->record.members[open->record.checker].place;
+    struct machine_topic jury;
+    MUST(machine_find_topic(body->machine, slice_of_text(SIM_JURY), &jury));
+    const bool is_checker = machine_is_checker(body->machine, &jury.record, checker);
+    if (model->is_open && check_model_has_new_key(body, model))
+        sim_check_events_count(sim, CHECK_EVENT_KEY, &model->open);
+    if (model->is_open && model->is_checker && !is_checker)
+        sim_check_events_count(sim, CHECK_EVENT_REPLACED, &model->open);
+    if (!model->is_open || open->record.stage != model->open.record.stage) {
+        sim_trace(sim, "spot check %" PRIu64 " is %s", open->record.link.number,
+                  check_stage_name(open->record.stage));
+        sim_check_events_expect(sim);
+    }
+    check_model_advance(body, model, &open->record);
+    if (group_check_is_drawn(&open->record) && !check_model_has_honest_secret(sim, open))
+        sim_violation(sim, "liars alone have drawn a sample", "spot check %" PRIu64, open->record.link.number);
+    sim->report.opened_checks += !model->is_open;
+    memcpy(model->checker_key, machine_roster(body->machine)->keys[checker], KEY_BYTES);
+    model->is_checker = is_checker;
+    model->is_open = true;
+    model->open = *open;
+}
+
 void sim_check_model_height(struct sim_member *body) {
     struct sim *sim = body->sim;
     if (!check_model_follows(body)) return;
@@ -223,15 +277,8 @@ void sim_check_model_height(struct sim_member *body) {
     model->has_lapsed = false;
     if (open == NULL && model->is_open)
         sim_violation(sim, "a spot check has ended without a record", "number %" PRIu64, model->ended + 1);
-    if (open == NULL) return;
-    if (!model->is_open || open->record.stage != model->open.record.stage)
-        sim_trace(sim, "spot check %" PRIu64 " is %s", open->record.link.number,
-                  check_stage_name(open->record.stage));
-    check_model_advance(sim, model, &open->record);
-    if (group_check_is_drawn(&open->record) && !check_model_has_honest_secret(sim, open))
-        sim_violation(sim, "liars alone have drawn a sample", "spot check %" PRIu64, open->record.link.number);
-    const uint32_t checker = open->record.members[open->record.checker].place;
-    if (!model->is_open) memcpy(model->checker_key, machine_roster(body->machine)->keys[checker], KEY_BYTES);
-    model->is_open = true;
-    model->open = *open;
+    if (open != NULL) check_model_follow(body, model, open);
+    model->has_succeeded = false;
 }
+
+void sim_check_model_succeed(struct sim *sim) { check_model_of(sim, 0)->has_succeeded = true; }

@@ -68,8 +68,9 @@ static void sim_checks_open(struct sim_member *body) {
     const uint64_t dice = prng_next(&sim->workload);
     const uint32_t size = sim_check_size(body, dice, &jury);
     memcpy(nonce.bytes, &dice, sizeof dice);
-    if (size > 0 && replica_draft_check(body->replica, &jury, size, &nonce, &commitment, &item) == STATUS_OK)
-        sim_topics_submit(sim, body->number, &item);
+    if (size > 0 && replica_draft_check(body->replica, &jury, size, &nonce, &commitment, &item) == STATUS_OK &&
+        sim_submit(sim, body->number, &item) == STATUS_OK)
+        sim_check_events_expect(sim);
 }
 
 /* It slips now and then, and so may send other answers after a restart. */
@@ -79,6 +80,14 @@ static void sim_checks_answer(struct sim_member *body, const struct group_check 
     if (!sim_check_model_truths(body, check, answers)) return;
     if (!check->is_by_class && prng_chance(&sim->workload, 1, 4)) answers[0] = -1;
     const struct item item = group_check_item(check, CHECK_ANSWER, slice_of(answers, check->size));
+    if (sim_submit(sim, body->number, &item) == STATUS_OK) sim_check_events_expect(sim);
+}
+
+/* Honest members give up only a liar's check, or no other could begin. */
+static void sim_checks_abandon(struct sim_member *body, const struct group_check *check) {
+    struct sim *sim = body->sim;
+    if (!sim->liar[check->members[check->checker].place] || sim->quiet || !prng_chance(&sim->workload, 1, 4)) return;
+    const struct item item = group_check_item(check, CHECK_ABANDON, slice_of("", 0));
     sim_topics_submit(sim, body->number, &item);
 }
 
@@ -129,7 +138,10 @@ static void sim_checks_act(struct sim_member *body) {
     if (!prng_chance(&sim->workload, 1, 8)) return;
     if (open == NULL && !sim->quiet) sim_checks_open(body);
     if (open == NULL || !roster_has(machine_roster(body->machine), body->number)) return;
-    if (!open_check_awaits(open, body->number, &step)) return;
+    if (!open_check_awaits(open, body->number, &step)) {
+        sim_checks_abandon(body, &open->record);
+        return;
+    }
     if (step == CHECK_ANSWER) sim_checks_answer(body, &open->record);
     if (step == CHECK_SUM_UP) sim_checks_sum_up(body, &open->record);
 }

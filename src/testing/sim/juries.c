@@ -49,6 +49,10 @@ void sim_jury_proposal(const struct sim *sim, uint32_t one_in, struct item_topic
     terms->terms = (struct terms){.window_us = 100000, .one_in = one_in, .is_by_class = sim->config.seed % 3 == 0};
 }
 
+bool sim_jury_has_vote(const struct sim *sim, uint32_t member) {
+    return !sim->liar[member] || sim_is_small(sim) || (sim->config.has_checks && sim->liars > sim_live(sim));
+}
+
 static void sim_jury_propose(struct sim *sim, bool may_end) {
     uint8_t names[CHECKERS_BYTES_MAX];
     struct item item = {.kind = ITEM_TOPIC};
@@ -63,7 +67,7 @@ static void sim_jury_propose(struct sim *sim, bool may_end) {
     }
     if (sim->config.has_checks) sim_checks_choose(sim, names, &item.topic.terms.jury.checkers);
     for (uint32_t m = 0; m < sim->config.members; m++)
-        if (!sim->liar[m] || sim_is_small(sim)) sim_topics_submit(sim, m, &item);
+        if (sim_jury_has_vote(sim, m)) sim_topics_submit(sim, m, &item);
 }
 
 static void sim_jury_vote(struct sim *sim, uint32_t member, uint64_t back) {

@@ -10,6 +10,7 @@
  * can cost one. */
 #define SETTLE_US       UINT64_C(60000000)
 #define LONGEST_VIEW_US UINT64_C(20000000)
+#define FIRST_CHECK_US  UINT64_C(300000000)
 
 /* A liar may have laid a trap that only the next batch springs, so every honest member writes once more. */
 static bool run_settle(struct sim *sim) {
@@ -22,12 +23,25 @@ static bool run_settle(struct sim *sim) {
     return asked == 0 || sim_settle(sim, limit_us);
 }
 
+/* A run without any spot check would show nothing about them, so it goes on for a while until one is opened. */
+static bool run_until_check(struct sim *sim) {
+    const uint64_t until_us = sim->now_us + FIRST_CHECK_US;
+    while (sim->config.has_checks && sim->report.opened_checks + sim->report.lapsed_checks == 0) {
+        if (sim->now_us >= until_us)
+            sim_violation(sim, "no spot check was opened", "%llu cases were sealed",
+                          (unsigned long long)sim->report.cases);
+        if (!sim_run_until(sim, sim->now_us + STEP_US)) return false;
+    }
+    return true;
+}
+
 bool sim_run(const struct sim_config *config, const struct sim_disk *disk, struct sim_report *ret_report) {
     struct sim *sim = sim_open(config, disk);
     bool good = sim->report.violation == NULL;
     while (good && sim->now_us < config->run_us && (config->heights == 0 || sim->finals_count < config->heights))
         good = sim_run_until(sim, sim->now_us + STEP_US);
-    good = good && run_settle(sim) && sim_checks_settle(sim) && sim_hosts_settle(sim) && sim_idle(sim);
+    good = good && run_until_check(sim) && run_settle(sim) && sim_checks_settle(sim) && sim_hosts_settle(sim) &&
+           sim_idle(sim);
     sim_report(sim, ret_report);
     sim_close(sim);
     return good;

@@ -85,24 +85,35 @@ struct sim_config {
     struct slice choices; /* a fuzzer's bytes, each of which shifts one choice of the improviser */
     uint32_t hosts;       /* that report and block (sim/hosts/hosts.h); needs rules 6, and no `has_topics` */
     uint32_t jumps;       /* of clocks a minute, in place of FAULT_CLOCK_STEP (sim/hosts/clocks.c); needs hosts */
-    uint32_t successors;  /* backups, restores and dropped partners a minute; needs hosts, and no liars or changes */
-    uint32_t images;      /* of members' machines, taken or gone back to a minute; needs the same */
-    bool is_reckless;     /* `accidents` may strike all of a small group; needs no liars or changes */
-    bool has_topics;      /* members also report in topics, vote on them, and attach contents */
-    bool has_checks;      /* with topics: the jury has checkers, and is the only topic that honest members use */
-    bool is_crowded;      /* with topics: a network has more subjects than one block settles */
-    bool prunes;          /* every other member forgets which batches it executed, as after pruning */
-    bool is_external;     /* a stand-in for CometBFT orders the blocks */
-    bool grows;           /* the genesis lacks the vacant places, and the first `changes` fill them all */
-    bool upgrades;        /* the first of the `changes` is to the newest rules */
-    bool has_outages;     /* some of the `changes` set raise-for to a few seconds */
-    uint64_t run_us;      /* sim_run stops at this time */
-    uint64_t heights;     /* or at this height; 0: any */
+    uint32_t
+        successors; /* backups, restores and dropped partners a minute; needs hosts or checks, and no liars or changes */
+    uint32_t images;  /* of members' machines, taken or gone back to a minute; needs hosts, and no liars or changes */
+    bool is_reckless; /* `accidents` may strike all of a small group; needs no liars or changes */
+    bool has_topics;  /* members also report in topics, vote on them, and attach contents */
+    bool has_checks;  /* with topics: the jury has checkers, and is the only topic that honest members use */
+    bool is_crowded;  /* with topics: a network has more subjects than one block settles */
+    bool prunes;      /* every other member forgets which batches it executed, as after pruning */
+    bool is_external; /* a stand-in for CometBFT orders the blocks */
+    bool grows;       /* the genesis lacks the vacant places, and the first `changes` fill them all */
+    bool upgrades;    /* the first of the `changes` is to the newest rules */
+    bool has_outages; /* some of the `changes` set raise-for to a few seconds */
+    uint64_t run_us;  /* sim_run stops at this time */
+    uint64_t heights; /* or at this height; 0: any */
     /* If not NULL, replaces the faults drawn from the seed. Must outlive the simulator. */
     const struct sim_fault *schedule;
     uint32_t schedule_count;
     FILE *trace; /* NULL: none. One line for each finalized height, fault and refusal */
 };
+
+/* What can befall an open spot check: its checker gets a new key or is replaced, a ledger is lost, or a successor begins. */
+enum sim_check_event {
+    CHECK_EVENT_KEY,
+    CHECK_EVENT_REPLACED,
+    CHECK_EVENT_RESTORE,
+    CHECK_EVENT_SUCCESSOR,
+    CHECK_EVENTS
+};
+enum { SIM_CHECK_STAGES = 5 };
 
 /* A run's results. */
 struct sim_report {
@@ -130,12 +141,14 @@ struct sim_report {
     uint64_t suspected;             /* members whose dissent cost weight, as the model confirmed, over all heights */
     uint64_t cases;                 /* sealed by a calibrated jury, which the model confirmed */
     uint64_t checks, lapsed_checks; /* likewise, its spot checks that became final, and those that lapsed */
-    uint64_t bans;                  /* lines that hosts sent, and had answered */
-    uint64_t deltas;                /* that brought a host's copy further */
-    uint64_t refused;               /* lists and deltas that hosts refused */
-    uint64_t blocks;                /* addresses and networks that came into a firewall */
-    uint64_t successors;            /* in which the members went on */
-    struct hash root;               /* of the highest height: the fingerprint of the run */
+    uint64_t opened_checks;
+    uint64_t check_events[CHECK_EVENTS][SIM_CHECK_STAGES]; /* by the stage that they met */
+    uint64_t bans;                                         /* lines that hosts sent, and had answered */
+    uint64_t deltas;                                       /* that brought a host's copy further */
+    uint64_t refused;                                      /* lists and deltas that hosts refused */
+    uint64_t blocks;                                       /* addresses and networks that came into a firewall */
+    uint64_t successors;                                   /* in which the members went on */
+    struct hash root;                                      /* of the highest height: the fingerprint of the run */
 };
 
 enum { SIM_FAULTS_MAX = 4096, SIM_HOSTS_MAX = 64 };

@@ -127,9 +127,7 @@ static void change_later(struct sim *sim) {
 }
 
 /* Every running honest member proposes to end its epoch. A small group needs its liars too, and some change their minds. Refusals are expected. */
-void sim_on_change(struct sim *sim) {
-    if (sim->quiet) return;
-    change_later(sim);
+void sim_propose_change(struct sim *sim) {
     for (uint32_t m = 0; m < sim->config.members; m++) {
         struct item item = {.kind = ITEM_RECONFIGURE};
         struct replica_status status;
@@ -141,6 +139,12 @@ void sim_on_change(struct sim *sim) {
         enum status submitted = sim_submit(sim, m, &item);
         (void)submitted;
     }
+}
+
+void sim_on_change(struct sim *sim) {
+    if (sim->quiet) return;
+    change_later(sim);
+    sim_propose_change(sim);
 }
 
 static void submit_later(struct sim *sim, uint32_t member) {

@@ -48,6 +48,7 @@ static void world_handle_event(struct sim *sim, const struct sim_event *event) {
     case ON_TWINS: sim_twins_on_tick(sim); break;
     case ON_CHANGE: sim_on_change(sim); break;
     case ON_CHECKS: sim_on_checks(sim); break;
+    case ON_CHECK_EVENT: sim_on_check_event(sim); break;
     case ON_HOSTS: sim_hosts_on_event(sim, event); break;
     case ON_COMING:
     case ON_GOING: sim_on_coming_or_going(sim, event); break;

@@ -34,6 +34,7 @@ enum event_kind {
     ON_ROUND,
     ON_TWINS,
     ON_CHECKS,
+    ON_CHECK_EVENT,
     ON_COMING, /* `extra`: the epoch in which it joins or is gone */
     ON_GOING,
     ON_HOSTS /* sim/hosts/state.h says what its fields mean */
@@ -210,6 +211,12 @@ struct sim_queue {
     uint64_t arrive_us; /* when the newest frame arrives */
 };
 
+/* A vote for other checkers that only some have cast. */
+struct sim_pending_vote {
+    uint8_t names[CHECKERS_BYTES_MAX];
+    struct checkers checkers; /* none: there is no such vote */
+};
+
 struct sim {
     struct sim_config config;
     const struct sim_disk *disk;
@@ -285,6 +292,7 @@ struct sim {
     struct dissent_model *dissent;           /* allocated on first use */
     struct jury_model *jury;                 /* likewise */
     struct check_model *check_model;         /* likewise */
+    struct sim_pending_vote pending_vote;
 
     struct sim_report report;
 };
@@ -503,6 +511,8 @@ bool sim_has_cases(const struct sim *sim);
 /* Without its vote and odds, on the case that is so many before the present one. The body must be running. */
 struct item_tell sim_ballot(const struct sim_member *body, uint64_t back, char ret_text[SIM_ROUND_BYTES]);
 void sim_jury_proposal(const struct sim *sim, uint32_t one_in, struct item_topic *ret_topic);
+/* Whether a member votes on the jury's terms. Liars do only where honest members are no quorum. */
+bool sim_jury_has_vote(const struct sim *sim, uint32_t member);
 void sim_jury_act(struct sim *sim);
 /* The true class of a case, or the one that is so many from it. */
 uint32_t sim_jury_class(const struct sim *sim, const struct question_id *question, uint32_t off);
@@ -517,6 +527,14 @@ void sim_on_checks(struct sim *sim);
 bool sim_checks_settle(struct sim *sim);
 void sim_desk_close(struct sim_member *body);
 
+/* check_events.c */
+struct open_check;
+/* A stage has begun, or is about to. */
+void sim_check_events_expect(struct sim *sim);
+void sim_on_check_event(struct sim *sim);
+/* `open` may be NULL. */
+void sim_check_events_count(struct sim *sim, enum sim_check_event event, const struct open_check *open);
+
 /* check_model.c: the first two for each leaf and height, before that height is among the finals. */
 void sim_check_model_leaf(struct sim_member *body, struct slice bytes);
 void sim_check_model_height(struct sim_member *body);
@@ -525,6 +543,8 @@ bool sim_check_model_truths(struct sim_member *body, const struct group_check *c
                             int8_t ret_answers[CHECK_SAMPLE_MAX]);
 /* For each summary that an honest member has computed. */
 void sim_check_model_summary(struct sim_member *body, const struct group_check *check, struct slice summary);
+/* A successor has begun at the newest height. */
+void sim_check_model_succeed(struct sim *sim);
 void sim_check_model_close(struct sim *sim);
 
 /* jury_model.c: the first three for each item, round's verdict and height, before that height is among the finals. */
@@ -546,6 +566,7 @@ void sim_trimmed_forget(struct sim *sim, uint64_t height);
 /* workload.c */
 enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item) MUST_USE;
 void sim_start_workload(struct sim *sim);
+void sim_propose_change(struct sim *sim);
 void sim_on_change(struct sim *sim);
 void sim_on_submit(struct sim *sim, uint32_t member);
 

@@ -1,6 +1,6 @@
 /* Would choose a spot check's sample or its table (docs/trust/protocol.md 5, "Spot checks"). It has secrets of its own, and for each step
- * of a check it is prompt, late or silent. Its summaries are false, and equal to its accomplices'. It may also convict itself once it
- * knows the sample, so that its ballots might no longer count. */
+ * of a check it is prompt, late or silent. Its summaries are false, and equal to its accomplices'. Once it knows the sample, it may
+ * vote to abandon the check, or convict itself so that its ballots might no longer count. */
 #include "sim/attacks/rigger.h"
 
 #include "crypto/sha256.h"
@@ -83,6 +83,9 @@ static void rigger_on_tick(struct attacker *a) {
         if (rigger_is_ready(a, &check, step))
             a->sim->report.lies += sim_submit(a->sim, a->number, &item) == STATUS_OK;
     }
+    const struct item abandonment = group_check_item(&check, CHECK_ABANDON, slice_of("", 0));
+    if (group_check_is_drawn(&check) && check.block.bytes[1] % 4 == 0)
+        a->sim->report.lies += sim_submit(a->sim, a->number, &abandonment) == STATUS_OK;
 }
 
 const struct sim_attack attack_rigger = {
