@@ -85,7 +85,7 @@ class Months:
         )
 
     def serve(self) -> bool:
-        """Whether the gate is open for the newest cases. It answers alike for all that have a verdict, so one stands for them."""
+        """Whether the gate is open for the newest cases. It answers alike for all with a verdict, so one will do."""
         self.save("--after", str(self.sealed))
         table = list(csv.DictReader(self.verify("--format=csv").splitlines()))
         self.sealed += len(table)
@@ -201,7 +201,7 @@ def main() -> None:
                 day, later[i * len(later) // len(WORKING_DAYS) : (i + 1) * len(later) // len(WORKING_DAYS)]
             )
     for name, total in months.totals.items():
-        shares = f"{total['wrong'] / total['cases']:.1%} of the cases and {total['wrong'] / total['decided']:.1%} of the verdicts"
+        shares = ", ".join(f"{total['wrong'] / total[it]:.1%} of the {it}" for it in ("cases", "decided"))
         print(f"{name}: {total['cases']} cases, {total['decided']} verdicts, {total['wrong']} wrong: {shares}")
     passed, signed = months.totals["passed"], months.totals["signed"]
     assert passed["decided"] > len(later) / 4 and passed["wrong"] < 1.5 * passed["cases"] / ONE_IN
