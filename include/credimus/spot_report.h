@@ -21,8 +21,11 @@ int credimus_spot_foresee(const struct credimus_votes *votes, uint32_t witnesses
                           struct credimus_spot_outlook *outlook, const char **fault);
 
 /* The size of sample at which a person answers about the fewest cases, drawn and undecided ones together. By class it needs the share
- * of the rarest class, and is 0 if that is too small. Ask credimus_spot_reach whether the size reaches the odds. */
+ * of the rarest class, and is 0 if that is too small. It reaches the odds, unless no sample of this table does. */
 uint32_t credimus_spot_advise(size_t cases, const struct credimus_spot_terms *terms, double rarest_share);
+
+/* A review which says that none of the classes fits. The case then has no label. */
+#define CREDIMUS_SPOT_NO_CLASS (-2)
 
 /* What credimus_spot_decide has written, and what people have added. Texts are UTF-8. */
 struct credimus_spot_table {
@@ -41,6 +44,17 @@ enum { CREDIMUS_SPOT_JSON, CREDIMUS_SPOT_HTML };
 /* Writes the figures of the draw's last decision as JSON, or the report as one HTML file, with a NUL at the end. */
 int credimus_spot_describe(const struct credimus_draw *draw, const struct credimus_spot_table *table, int format,
                            char *text, size_t size, const char **fault);
+
+/* What heads a report. Either text may be NULL. */
+struct credimus_spot_caption {
+    const char *name; /* of the batch */
+    const char *date;
+};
+
+/* The same, with a caption in the HTML. */
+int credimus_spot_describe_batch(const struct credimus_draw *draw, const struct credimus_spot_table *table,
+                                 const struct credimus_spot_caption *caption, int format, char *text, size_t size,
+                                 const char **fault);
 
 #ifdef __cplusplus
 }

@@ -11,13 +11,18 @@ static void figures_count_table(struct figures *figures) {
         const bool is_verdict = fate == CREDIMUS_SPOT_DECIDED;
         int8_t label = table->verdicts->answers[row];
         if (is_verdict && label >= 0) figures->classes[label].verdicts++;
-        if (table->reviews != NULL && table->reviews[row] >= 0 && fate < CREDIMUS_SPOT_CHECKED) {
+        const bool is_reviewed =
+            table->reviews != NULL && table->reviews[row] != CREDIMUS_NO_ANSWER && fate < CREDIMUS_SPOT_CHECKED;
+        if (is_reviewed) {
             figures->reviewed++;
+            figures->classless += table->reviews[row] == CREDIMUS_SPOT_NO_CLASS;
             figures->decided -= is_verdict;
             figures->corrected += is_verdict && table->reviews[row] != label;
             label = table->reviews[row];
         }
-        if (label >= 0) figures->classes[label].labels++;
+        if (label < 0) continue;
+        figures->classes[label].labels++;
+        figures->classes[label].answers += is_reviewed || !is_verdict;
     }
 }
 
@@ -49,7 +54,7 @@ void figures_count(const struct spot_check *check, const struct credimus_spot_ta
     figures_count_table(ret_figures);
     figures_count_sample(ret_figures);
     ret_figures->undecided = ret_figures->unchecked - ret_figures->decided - ret_figures->reviewed;
-    ret_figures->labelled = check->cases - ret_figures->blanks - ret_figures->undecided;
+    ret_figures->labelled = check->cases - ret_figures->blanks - ret_figures->undecided - ret_figures->classless;
 }
 
 /* Put the cases that have the property first: all of them come before the next drawn case. That gives the hypergeometric limit. */
@@ -125,13 +130,19 @@ static const char *figures_check_table(const struct credimus_votes *votes, const
     if (!library_answers_are_within(table->verdicts->answers, votes->rows, CREDIMUS_NO_ANSWER, votes->classes_count))
         return "verdicts: one is not among the classes";
     if (table->reviews != NULL &&
-        !library_answers_are_within(table->reviews, votes->rows, CREDIMUS_NO_ANSWER, votes->classes_count))
+        !library_answers_are_within(table->reviews, votes->rows, CREDIMUS_SPOT_NO_CLASS, votes->classes_count))
         return "reviews: one is not among the classes";
     return NULL;
 }
 
 int credimus_spot_describe(const struct credimus_draw *draw, const struct credimus_spot_table *table, int format,
                            char *text, size_t size, const char **fault) {
+    return credimus_spot_describe_batch(draw, table, NULL, format, text, size, fault);
+}
+
+int credimus_spot_describe_batch(const struct credimus_draw *draw, const struct credimus_spot_table *table,
+                                 const struct credimus_spot_caption *caption, int format, char *text, size_t size,
+                                 const char **fault) {
     struct prose prose = {writer_of(text, size), format == CREDIMUS_SPOT_HTML};
     struct figures figures;
     struct figures_share accuracies[MEMBERS_MAX];
@@ -141,6 +152,7 @@ int credimus_spot_describe(const struct credimus_draw *draw, const struct credim
     if (flaw != NULL) return (int)library_refuse(STATUS_BAD_VALUE, flaw, fault);
     credimus_stamp_write(&draw->stamp, stamp);
     figures_count(draw_last_check(draw), table, stamp, &figures);
+    if (caption != NULL) figures.caption = *caption;
     figures_complete(&figures, accuracies);
     (prose.is_html ? figures_put_html : figures_put_json)(&prose, &figures);
     writer_put_u8(&prose.writer, 0);

@@ -15,11 +15,18 @@ struct figures_share {
     double low, high; /* the exact interval of the share among all `cases` */
 };
 
+/* An estimate is negative if there is none. */
+struct figures_range {
+    double estimate, low, high;
+};
+
 struct figures_class {
-    uint32_t verdicts, labels; /* the latter with people's answers */
-    /* In the sample's second half: what its cases would get, and how many cases would get it as their verdict. */
+    uint32_t verdicts, labels,
+        answers; /* its labels are people's answers, and the verdicts that nobody has reviewed */
+    /* In the sample's second half: what its cases would get, and how many cases would get it as their verdict. That half has set the
+     * threshold, so its mistakes say nothing of the table's, and are shown to nobody but released programs. */
     uint32_t found, missed, undecided, named;
-    struct figures_share share;
+    struct figures_share share; /* by the sample alone */
 };
 
 /* It borrows all that it points to. */
@@ -27,11 +34,13 @@ struct figures {
     const struct spot_check *check;
     const struct credimus_spot_table *table;
     const char *stamp;
-    const char *const *remarks; /* may be set after counting: a few paragraphs on a group's check */
+    struct credimus_spot_caption caption; /* may be set after counting */
+    const char *const *remarks;           /* likewise: a few paragraphs on a group's check */
     size_t remarks_count;
 
     uint32_t blanks, unchecked, verdicts; /* the verdicts include those that were reviewed */
     uint32_t decided, undecided, reviewed, corrected, labelled;
+    uint32_t classless;                     /* reviews which say that no class fits */
     uint32_t tested_verdicts, tested_wrong; /* in the second half, without its blanks */
     struct figures_class classes[HYPOTHESES_MAX];
 
@@ -61,9 +70,33 @@ static inline double figures_least_accuracy(const struct figures *figures) {
     return figures_ratio(figures->labelled - (wrong < figures->decided ? wrong : figures->decided),
                          figures->labelled);
 }
+static inline struct figures_range figures_range_of(const struct figures_share *share) {
+    const uint32_t answered = share->drawn - share->blanks;
+    return (struct figures_range){answered > 0 ? figures_ratio(share->hits, answered) : -1, share->low, share->high};
+}
+/* How many cases of a class the whole sample suggests, whatever the threshold is. */
+static inline double figures_expected(const struct figures *figures, const struct figures_class *class) {
+    return figures->check->cases * figures_ratio(class->share.hits, figures->check->size - figures->blanks);
+}
 /* A member that never votes keeps the weight at which all begin, to no effect. */
 static inline double figures_weight(const struct figures *figures, uint32_t member) {
     return figures->accuracies[member].cases > 0 ? figures->check->ret_members[member].weight : 0;
+}
+
+/* figures_limits.c: the table as it now is, if people's answers are right. Each holds with the report's confidence. */
+/* Whether reviews have found more wrong verdicts than the report allows. No limit below rests on the report then. */
+bool figures_is_refuted(const struct figures *figures);
+uint32_t figures_most_wrong(const struct figures *figures);
+/* Of all labels, once a person has given the undecided cases theirs. */
+double figures_finished_accuracy(const struct figures *figures);
+/* Of a class's labels. */
+uint32_t figures_most_wrong_of(const struct figures *figures, const struct figures_class *class);
+/* These two need figures_complete. The share holds with FIGURES_CONFIDENCE. The recall is negative if the class can have no case. */
+struct figures_range figures_true_share(const struct figures *figures, const struct figures_class *class);
+double figures_least_recall(const struct figures *figures, const struct figures_class *class);
+/* In percent. It rests on the report, and on one end of the share. */
+static inline double figures_recall_confidence(const struct figures *figures) {
+    return figures->table->report->confidence - (100 - FIGURES_CONFIDENCE) / 2.0;
 }
 
 /* Paragraphs, or a JSON array. This needs only the counts. */

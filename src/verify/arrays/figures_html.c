@@ -5,13 +5,13 @@
 #include "arrays/figures.h"
 
 enum { HTML_NOTES_MAX = 100, HTML_ROW_BYTES_MAX = 700, HTML_STEPS = 1000 };
-_Static_assert((MEMBERS_MAX + 2 * HYPOTHESES_MAX + HTML_NOTES_MAX + 30) *
+_Static_assert((MEMBERS_MAX + 2 * HYPOTHESES_MAX + HTML_NOTES_MAX + 32) *
                        (PROSE_TEXT_BYTES_MAX + HTML_ROW_BYTES_MAX) <
                    CREDIMUS_SPOT_TEXT_SIZE,
                "any report fits");
 
 /* The frame of the curve. */
-enum { HTML_LEFT = 64, HTML_WIDTH = 700, HTML_TOP = 34, HTML_HEIGHT = 190 };
+enum { HTML_LEFT = 84, HTML_WIDTH = 690, HTML_TOP = 44, HTML_HEIGHT = 190 };
 
 static const char *const html_styles[] = {
     "{--ink:#1d1c1a;--soft:#5d5a53;--rule:#e3dfd6;--wash:#f8f7f4;--good:#0d6e66;--open:#2d5aa8;--late:#8fb0e6;--idle:#cfcabf;--bad:#c8402f}",
@@ -29,16 +29,22 @@ static const char *const html_styles[] = {
     ".key{display:flex;flex-wrap:wrap;gap:2px 20px;font-size:13px}",
     ".key i{display:inline-block;width:10px;height:10px;border-radius:2px;margin-right:6px}",
     ".wide{overflow-x:auto;margin:14px 0}",
-    ".wide>*{min-width:600px}",
+    ".caption b{color:var(--ink)}",
     "table{width:100%;border-collapse:collapse;font-size:14px;font-variant-numeric:tabular-nums}",
     ":is(td,th){padding:7px 0 7px 16px;border-bottom:1px solid var(--rule);text-align:right;white-space:nowrap}",
-    "th:first-child{padding-left:0;text-align:left;white-space:normal;overflow-wrap:anywhere}",
-    "td.plot{width:28%}",
+    "th:first-child{padding-left:0;text-align:left;white-space:normal;overflow-wrap:anywhere;min-width:7em}",
+    "thead th{white-space:normal}",
+    ".plot{width:28%}",
     "svg{display:block;width:100%;overflow:visible}",
     "text{font-size:12px;fill:var(--soft)}",
     "text.here{font-size:13px;font-weight:600;fill:var(--ink);stroke:#fff;stroke-width:4px;paint-order:stroke}",
     "code{font-size:12px;overflow-wrap:anywhere}",
 };
+
+/* On a phone the curve shrinks, so its letters grow, and the tables do without their plots. */
+static const char html_narrow_styles[] =
+    "@media (max-width:600px){.spot-report{padding:16px 8px}.spot-report .plot{display:none}"
+    ".spot-report :is(td,th){padding-left:6px;font-size:12px;white-space:normal}.spot-report text{font-size:23px}.spot-report text.here{font-size:24px}}";
 
 /* Charts. */
 
@@ -78,8 +84,8 @@ struct html_axis {
     double from, to;
 };
 
-static void html_widen_axis(struct html_axis *axis, const struct figures_share *share) {
-    const double from = 100 * figures_down(share->low, 10), to = 100 * figures_up(share->high, 10);
+static void html_widen_axis(struct html_axis *axis, struct figures_range share) {
+    const double from = 100 * figures_down(share.low, 10), to = 100 * figures_up(share.high, 10);
     if (from < axis->from) axis->from = from;
     if (to > axis->to) axis->to = to;
 }
@@ -90,23 +96,27 @@ static double html_place(struct html_axis axis, double percent) {
 
 /* The last two headings. */
 static void html_put_axis(struct prose *prose, struct html_axis axis) {
-    prose_put(prose, "<th>%d&nbsp;%% interval<th><span style='float:left'>%.0f&nbsp;%%</span> %.0f&nbsp;%%<tbody>\n",
-              FIGURES_CONFIDENCE, axis.from, axis.to);
+    prose_put(
+        prose,
+        "<th>%d&nbsp;%% interval<th class='plot'><span style='float:left'>%.0f&nbsp;%%</span> %.0f&nbsp;%%<tbody>\n",
+        FIGURES_CONFIDENCE, axis.from, axis.to);
 }
 
 /* The last three cells of a row. */
-static void html_put_share(struct prose *prose, struct html_axis axis, const struct figures_share *share) {
-    const double low = 100 * figures_down(share->low, HTML_STEPS), high = 100 * figures_up(share->high, HTML_STEPS);
-    const uint32_t answered = share->drawn - share->blanks;
-    html_put_percent(prose, "td", share->hits, answered);
+static void html_put_share(struct prose *prose, struct html_axis axis, struct figures_range share) {
+    const double low = 100 * figures_down(share.low, HTML_STEPS), high = 100 * figures_up(share.high, HTML_STEPS);
+    if (share.estimate >= 0)
+        prose_put(prose, "<td>%.1f&nbsp;%%</td>", 100 * share.estimate);
+    else
+        prose_put(prose, "<td>&ndash;</td>");
     prose_put(prose, "<td>%.1f to %.1f&nbsp;%%</td><td class='plot'><svg style='height:14px' aria-hidden='true'>",
               low, high);
     prose_put(prose, "<rect y='6' width='100%%' height='2' fill='var(--rule)'/>");
-    if (answered > 0) {
+    if (share.estimate >= 0) {
         prose_put(prose, "<rect x='%.1f%%' y='3' width='%.1f%%' height='8' rx='4' fill='var(--late)'/>",
                   html_place(axis, low), html_place(axis, high) - html_place(axis, low));
         prose_put(prose, "<circle cx='%.1f%%' cy='7' r='4' fill='var(--open)'/>",
-                  html_place(axis, 100 * figures_ratio(share->hits, answered)));
+                  html_place(axis, 100 * share.estimate));
     }
     prose_put(prose, "</svg></td></tr>\n");
 }
@@ -144,7 +154,7 @@ static void html_put_point(struct prose *prose, const struct figures *figures, c
         prose_put(prose, "<text class='here' x='%.1f' y='%.1f' text-anchor='%s'>this table: %.1f %%</text>", x,
                   y - 15, x > 2 * HTML_LEFT ? "middle" : "start", coverage);
     if (10 % lead != 0) return;
-    prose_put(prose, "<text x='%.1f' y='%d' text-anchor='middle'>", x, HTML_TOP + HTML_HEIGHT + 20);
+    prose_put(prose, "<text x='%.1f' y='%d' text-anchor='middle'>", x, HTML_TOP + HTML_HEIGHT + 24);
     html_put_rate(prose, point->one_in);
     prose_put(prose, "</text>\n");
 }
@@ -161,7 +171,7 @@ static void html_put_curve(struct prose *prose, const struct figures *figures) {
         prose,
         "<h2>Coverage and error rate</h2><p>The more errors are allowed, the more cases the models decide. "
         "Use this curve to choose the error rate for the next batch. Choosing it for this batch after seeing the curve would add errors.</p>\n"
-        "<div class='wide' tabindex='0'><svg viewBox='0 0 820 274' role='img' aria-label='Coverage over the allowed error rate'>");
+        "<div class='wide' tabindex='0'><svg viewBox='0 0 820 294' role='img' aria-label='Coverage over the allowed error rate'>");
     for (int percent = 0; percent <= 100; percent += 25) {
         const int y = HTML_TOP + HTML_HEIGHT * (100 - percent) / 100;
         prose_put(prose,
@@ -170,7 +180,7 @@ static void html_put_curve(struct prose *prose, const struct figures *figures) {
     }
     prose_put(
         prose,
-        "<text y='12'>Coverage</text><text x='%d' y='268' text-anchor='middle'>Allowed error rate, as a share of the unchecked cases</text>",
+        "<text y='18'>Coverage</text><text x='%d' y='286' text-anchor='middle'>Allowed error rate, as a share of the unchecked cases</text>",
         HTML_LEFT + HTML_WIDTH / 2);
     prose_put(prose, "<path fill='var(--good)' opacity='.08' d='M");
     html_put_line(prose, figures);
@@ -185,24 +195,44 @@ static void html_put_curve(struct prose *prose, const struct figures *figures) {
 /* Sections. */
 
 static void html_put_tiles(struct prose *prose, const struct figures *figures) {
-    const struct credimus_spot_report *report = figures->table->report;
-    prose_put(
-        prose,
-        "<div class='tiles'><div>Accuracy of all labels<b>&ge; %.1f&nbsp;%%</b><small>With %u&nbsp;%% confidence, if the person&rsquo;s answers are right.</small></div>\n<div>Coverage",
-        100 * figures_down(figures_least_accuracy(figures), HTML_STEPS), report->confidence);
+    const uint32_t confidence = figures->table->report->confidence, wrong = figures_most_wrong(figures);
+    const bool is_certain = wrong == figures->decided;
+    prose_put(prose, "<div class='tiles'><div>Accuracy of the finished table<b>");
+    if (wrong > 0) prose_put(prose, "&ge; ");
+    prose_put(prose, "%.1f&nbsp;%%</b><small>", 100 * figures_down(figures_finished_accuracy(figures), HTML_STEPS));
+    if (figures->undecided > 0)
+        prose_put(prose, "<strong>Only once a person has labelled the %u undecided case%s.</strong> ",
+                  figures->undecided, figures->undecided == 1 ? "" : "s");
+    if (is_certain)
+        prose_put(prose, "If the person&rsquo;s answers are right.");
+    else
+        prose_put(prose, "With %u&nbsp;%% confidence, if the person&rsquo;s answers are right.", confidence);
+    prose_put(prose, "</small></div>\n<div>Wrong labels<b>");
+    if (figures->decided > 0)
+        prose_put(
+            prose,
+            "&le; %u</b><small>Among the %u verdicts that nobody has reviewed. This is a limit, and no estimate.",
+            wrong, figures->decided);
+    else
+        prose_put(prose, "0</b><small>Every label is a person&rsquo;s answer.");
+    prose_put(prose, "</small></div>\n<div>Coverage");
     html_put_percent(prose, "b", figures->verdicts, figures->unchecked);
     prose_put(prose, "<small>The models decided %u of the %u unchecked cases.", figures->verdicts,
               figures->unchecked);
     if (figures->verdicts > figures->decided)
         prose_put(prose, " A person has since reviewed %u of those.", figures->verdicts - figures->decided);
-    prose_put(prose, "</small></div>\n<div>Error rate of the verdicts");
-    html_put_percent(prose, "b", figures->tested_wrong, figures->verdicts > 0 ? figures->tested_verdicts : 0);
-    if (figures->verdicts > 0)
-        prose_put(prose, "<small>Estimated from %u of %u. At most %.1f&nbsp;%%, with %u&nbsp;%% confidence.</small>",
-                  figures->tested_wrong, figures->tested_verdicts,
-                  100 * figures_up(figures_ratio(report->wrong_at_most, figures->verdicts), HTML_STEPS),
-                  report->confidence);
-    prose_put(prose, "</div></div>\n");
+    prose_put(prose, "</small></div></div>\n");
+}
+
+static void html_put_heading(struct prose *prose, const struct figures *figures) {
+    const struct credimus_spot_caption *caption = &figures->caption;
+    prose_put(prose, "<p class='note caption'>Spot check report");
+    if (caption->name != NULL) prose_put(prose, " &middot; <b><bdi>%s</bdi></b>", caption->name);
+    if (caption->date != NULL) prose_put(prose, " &middot; %s", caption->date);
+    if (figures->labelled == figures->check->cases)
+        prose_put(prose, "</p>\n<h1>All %u cases have a label</h1>\n", figures->check->cases);
+    else
+        prose_put(prose, "</p>\n<h1>%u of %u cases have a label</h1>\n", figures->labelled, figures->check->cases);
 }
 
 static void html_put_summary(struct prose *prose, const struct figures *figures) {
@@ -210,13 +240,11 @@ static void html_put_summary(struct prose *prose, const struct figures *figures)
     const struct html_part parts[] = {{"checked in the sample", "open", check->size - figures->blanks},
                                       {"drawn, but given no class", "bad", figures->blanks},
                                       {"decided by the models", "good", figures->decided},
-                                      {"reviewed by a person", "late", figures->reviewed},
+                                      {"reviewed by a person", "late", figures->reviewed - figures->classless},
+                                      {"reviewed, and of no class", "soft", figures->classless},
                                       {"undecided", "idle", figures->undecided}};
-    prose_put(prose, "<p class='note'>Spot check report</p>");
-    if (figures->labelled == check->cases)
-        prose_put(prose, "<h1>All %u cases have a label</h1>\n", check->cases);
-    else
-        prose_put(prose, "<h1>%u of %u cases have a label</h1>\n", figures->labelled, check->cases);
+    html_put_heading(prose, figures);
+    html_put_tiles(prose, figures);
     prose_put(
         prose,
         "<p>%u model%s predicted the classes, and a random sample of %u cases went to a person to check. "
@@ -228,7 +256,6 @@ static void html_put_summary(struct prose *prose, const struct figures *figures)
             "<p class='warning'>The sample has no class for %u of its %u cases: it is unfinished, or none of the classes fitted. They count as mistakes, so fewer cases are decided, and the intervals are wider.</p>\n",
             figures->blanks, check->size);
     figures_put_warnings(prose, figures);
-    html_put_tiles(prose, figures);
     html_put_stack(prose, parts, sizeof parts / sizeof *parts, 22);
     html_put_key(prose, parts, sizeof parts / sizeof *parts);
 }
@@ -243,16 +270,15 @@ static void html_put_promise(struct prose *prose, const struct figures *figures)
         prose_put(prose, "for %u of 100 random samples.", terms->confidence);
     else
         prose_put(prose, "on average over random samples.");
-    prose_put(prose,
-              "</strong> In this table, at most %u verdicts are wrong, with %u&nbsp;%% confidence. "
-              "That holds however good or bad the models are, if the sample was drawn once and answered correctly. "
-              "It does not say which verdicts are wrong, and it says nothing about another batch.</p>\n",
-              report->wrong_at_most, report->confidence);
+    prose_put(
+        prose,
+        "</strong> That holds however good or bad the models are, if the sample was drawn once and answered correctly. "
+        "It does not say which verdicts are wrong, and it says nothing about another batch.</p>\n");
     for (size_t i = 0; i < figures->remarks_count; i++) prose_put(prose, "<p>%s</p>\n", figures->remarks[i]);
     if (figures->reviewed > 0)
         prose_put(
             prose,
-            "<p>Outside the sample, a person answered %u more case%s, which corrected %u verdict%s. Those answers change no other label, and no bound.</p>\n",
+            "<p>Outside the sample, a person answered %u more case%s, which corrected %u verdict%s. Those answers change no other label.</p>\n",
             figures->reviewed, figures->reviewed == 1 ? "" : "s", figures->corrected,
             figures->corrected == 1 ? "" : "s");
     if (report->rows[CREDIMUS_SPOT_LEFT_OUT] > 0)
@@ -264,40 +290,46 @@ static void html_put_shares(struct prose *prose, const struct figures *figures) 
     const struct credimus_votes *votes = figures->check->votes;
     prose_put(
         prose,
-        "<h2>Classes</h2><p>Verdicts favour the easy classes, so the true share of each class is estimated from the sample.</p>\n"
-        "<div class='wide' tabindex='0'><table><thead><tr><th>Class<th>Verdicts<th>All labels<th>True share");
+        "<h2>Classes</h2><p>A class&rsquo;s true share is estimated from its labels, and moved towards the sample where the two differ by more than chance. "
+        "Verdicts favour the easy classes, so the interval rests on the person&rsquo;s answers. Each class is estimated by itself.</p>\n"
+        "<div class='wide' tabindex='0'><table><thead><tr><th>Class<th>Labels<th>True share");
     struct html_axis axis = {100, 0};
-    for (uint32_t c = 0; c < votes->classes_count; c++) html_widen_axis(&axis, &figures->classes[c].share);
+    for (uint32_t c = 0; c < votes->classes_count; c++)
+        html_widen_axis(&axis, figures_true_share(figures, &figures->classes[c]));
     html_put_axis(prose, axis);
     for (uint32_t c = 0; c < votes->classes_count; c++) {
-        const struct figures_class *class = &figures->classes[c];
-        prose_put(prose, "<tr><th>%s<td>%u<td>%u", votes->classes[c], class->verdicts, class->labels);
-        html_put_share(prose, axis, &class->share);
+        prose_put(prose, "<tr><th><bdi>%s</bdi><td>%u", votes->classes[c], figures->classes[c].labels);
+        html_put_share(prose, axis, figures_true_share(figures, &figures->classes[c]));
     }
     prose_put(prose, "</table></div>\n");
 }
 
 static void html_put_recalls(struct prose *prose, const struct figures *figures) {
-    enum { PARTS = 3 };
-    struct html_part all[PARTS] = {
-        {"found", "good", 0}, {"missed: given another class", "bad", 0}, {"undecided", "idle", 0}};
+    enum { PARTS = 2 };
+    struct html_part all[PARTS] = {{"labelled by a person", "open", 0}, {"decided by the models", "good", 0}};
     prose_put(
         prose,
-        "<p>The next table shows what the models would have done with the second half of the sample, which had no part in learning their weights. "
-        "Recall counts an undecided case as not found. With few cases, these are rough estimates.</p>\n"
-        "<div class='wide' tabindex='0'><table><thead><tr><th>True class<th>Found<th>Missed<th>Undecided<th>Precision<th>Recall<th>Its cases<tbody>\n");
+        "<p>Recall is the share of a class&rsquo;s cases that have it as their label now. Each limit below supposes that all wrong labels fall on that one class, "
+        "so most classes fare much better. The limits on recall hold with %.1f&nbsp;%% confidence.</p>\n"
+        "<div class='wide' tabindex='0'><table><thead><tr><th>Class<th>By a person<th>By the models<th>Wrong labels<th>Recall<th class='plot'>Its labels<tbody>\n",
+        figures_recall_confidence(figures));
     for (uint32_t c = 0; c < figures->check->votes->classes_count; c++) {
         const struct figures_class *class = &figures->classes[c];
-        const uint32_t counts[PARTS] = {class->found, class->missed, class->undecided};
+        const uint32_t counts[PARTS] = {class->answers, class->labels - class->answers};
+        const double recall = figures_least_recall(figures, class);
         struct html_part parts[PARTS];
-        prose_put(prose, "<tr><th>%s", figures->check->votes->classes[c]);
+        prose_put(prose, "<tr><th><bdi>%s</bdi>", figures->check->votes->classes[c]);
         for (size_t i = 0; i < PARTS; i++) {
             parts[i] = (struct html_part){.colour = all[i].colour, .count = counts[i]};
             all[i].count += counts[i];
             prose_put(prose, "<td>%u", counts[i]);
         }
-        html_put_percent(prose, "td", class->found, class->named);
-        html_put_percent(prose, "td", class->found, class->found + class->missed + class->undecided);
+        prose_put(prose, counts[1] > 0 ? "<td>&le; %u" : "<td>%u", figures_most_wrong_of(figures, class));
+        if (recall >= 0)
+            prose_put(prose, recall < 1 ? "<td>&ge; %.1f&nbsp;%%" : "<td>%.1f&nbsp;%%",
+                      100 * figures_down(recall, HTML_STEPS));
+        else
+            prose_put(prose, "<td>&ndash;");
         prose_put(prose, "<td class='plot'>");
         html_put_stack(prose, parts, PARTS, 12);
     }
@@ -322,12 +354,12 @@ static void html_put_members(struct prose *prose, const struct figures *figures)
         "The weight says how much a model counts in the combined prediction. An accurate model can have a low weight if it adds little to the others.</p>\n"
         "<div class='wide' tabindex='0'><table><thead><tr><th>Model<th>Weight<th>Predictions<th>Accuracy");
     struct html_axis axis = {100, 0};
-    for (uint32_t i = 0; i < count; i++) html_widen_axis(&axis, &figures->accuracies[order[i]]);
+    for (uint32_t i = 0; i < count; i++) html_widen_axis(&axis, figures_range_of(&figures->accuracies[order[i]]));
     html_put_axis(prose, axis);
     for (const uint32_t *m = order; m < order + count; m++) {
-        prose_put(prose, "<tr><th>%s<td>%.2f<td>%u", figures->table->members[*m], figures_weight(figures, *m),
-                  figures->accuracies[*m].cases);
-        html_put_share(prose, axis, &figures->accuracies[*m]);
+        prose_put(prose, "<tr><th><bdi>%s</bdi><td>%.2f<td>%u", figures->table->members[*m],
+                  figures_weight(figures, *m), figures->accuracies[*m].cases);
+        html_put_share(prose, axis, figures_range_of(&figures->accuracies[*m]));
     }
     prose_put(prose, "</table></div>\n");
     if (count < all) prose_put(prose, "<p>Another %u have no greater weight, and are not listed.</p>\n", all - count);
@@ -340,7 +372,8 @@ static void html_put_method(struct prose *prose, const struct figures *figures) 
         prose,
         "<h2>Method and sources</h2><p>This report was made by Credimus, with split conformal prediction. The sample was drawn after all predictions were fixed. "
         "Its first half (%u cases) gave the models their weights. Its second half (%u cases) set how sure their combined prediction must be. "
-        "A verdict also needs at least %u of the models to agree with it. The intervals are exact (hypergeometric), and each holds by itself.</p>\n",
+        "A verdict also needs at least %u of the models to agree with it. The intervals are exact (hypergeometric), and each holds by itself. "
+        "The sample gives no fair estimate of the wrong verdicts, since it has set their threshold, so this report has limits for them.</p>\n",
         check->size / 2, check->size - check->size / 2, check->witnesses);
     if (notes > 0) prose_put(prose, "<p>How the input was read:</p><ul class='note'>\n");
     for (size_t i = 0; i < notes && i < HTML_NOTES_MAX; i++) prose_put(prose, "<li>%s\n", figures->table->notes[i]);
@@ -356,12 +389,16 @@ void figures_put_html(struct prose *prose, const struct figures *figures) {
     prose_put(
         prose,
         "<!doctype html>\n<html lang='en'><meta charset='utf-8'><meta name='viewport' content='width=device-width,initial-scale=1'>\n"
-        "<title>Spot check of %u cases</title>\n<style>\n",
-        figures->check->cases);
+        "<title>Spot check of ");
+    if (figures->caption.name != NULL)
+        prose_put(prose, "%s</title>\n<style>\n", figures->caption.name);
+    else
+        prose_put(prose, "%u cases</title>\n<style>\n", figures->check->cases);
     for (size_t i = 0; i < sizeof html_styles / sizeof *html_styles; i++) {
         writer_put_text(&prose->writer, ".spot-report ");
         writer_put_text(&prose->writer, html_styles[i]);
     }
+    writer_put_text(&prose->writer, html_narrow_styles);
     prose_put(prose, "\n</style>\n<main class='spot-report'>\n");
     html_put_summary(prose, figures);
     html_put_promise(prose, figures);

@@ -10,9 +10,13 @@ static void figures_begin_warning(struct prose *prose, uint32_t *count) {
 
 static void figures_end_warning(struct prose *prose) { prose_put(prose, prose->is_html ? "</p>\n" : "'"); }
 
+/* The verdicts give its cases to other classes, and people's answers do not make up for that. */
 static bool figures_is_missed(const struct figures *figures, const struct figures_class *class) {
-    if (figures->verdicts == 0 || class->missed <= class->found) return false;
-    return class->verdicts == 0 || class->missed > 1;
+    if (class->missed <= class->found || (class->verdicts > 0 && class->missed == 1)) return false;
+    uint32_t undecided = 0;
+    for (uint32_t c = 0; c < figures->check->votes->classes_count; c++) undecided += figures->classes[c].undecided;
+    const double reached = class->labels + figures->undecided * figures_ratio(class->undecided, undecided);
+    return 2 * reached < figures_expected(figures, class) && figures->decided > reached;
 }
 
 static void figures_warn_of_classes(struct prose *prose, const struct figures *figures, uint32_t *count) {
@@ -23,9 +27,9 @@ static void figures_warn_of_classes(struct prose *prose, const struct figures *f
         if (missed == 1) figures_begin_warning(prose, count);
         prose_put(
             prose,
-            "The class `%s` is mostly missed: of its %u cases in the second half of the sample, %u would be found, and %u would get another class. It has %u of the %u verdicts. ",
-            figures->check->votes->classes[c], class->found + class->missed + class->undecided, class->found,
-            class->missed, class->verdicts, figures->verdicts);
+            "The class `%s` is mostly missed: the sample has %u of its cases, which suggests about %u in all, and the table has %u. ",
+            figures->check->votes->classes[c], class->share.hits, (unsigned)(figures_expected(figures, class) + 0.5),
+            class->labels);
     }
     if (missed == 0) return;
     if (missed > FIGURES_NAMED_MAX) prose_put(prose, "In all, %u classes are mostly missed. ", missed);
@@ -69,22 +73,41 @@ static void figures_warn_of_members(struct prose *prose, const struct figures *f
     }
 }
 
+/* Until the undecided cases are answered, the few labels bear all the mistakes that the bound allows. */
+static void figures_warn_of_coverage(struct prose *prose, const struct figures *figures, uint32_t *count) {
+    const uint64_t one_in = figures->check->terms.one_in;
+    const uint32_t wrong = figures_most_wrong(figures);
+    if (figures->undecided <= figures->decided + figures->reviewed ||
+        figures->tested_wrong * one_in <= 2 * (uint64_t)figures->tested_verdicts ||
+        wrong * one_in <= 2 * (uint64_t)figures->decided)
+        return;
+    figures_begin_warning(prose, count);
+    prose_put(
+        prose,
+        "Up to %u of the %u verdicts may be wrong, far more than 1 in %u. The bound counts all unchecked cases, and %u of them are undecided. "
+        "It covers the whole table once a person has answered those.",
+        wrong, figures->decided, figures->check->terms.one_in, figures->undecided);
+    figures_end_warning(prose);
+}
+
+static void figures_warn_of_refutation(struct prose *prose, const struct figures *figures, uint32_t *count) {
+    if (!figures_is_refuted(figures) || figures->decided == 0) return;
+    figures_begin_warning(prose, count);
+    prose_put(
+        prose,
+        "Reviews have corrected %u verdicts, but the sample allowed only %u wrong ones. The draw was unlucky, or the reviews judge otherwise than the sample did. "
+        "Nothing limits the errors of the other %u verdicts.",
+        figures->corrected, figures->table->report->wrong_at_most, figures->decided);
+    figures_end_warning(prose);
+}
+
 void figures_put_warnings(struct prose *prose, const struct figures *figures) {
-    const uint32_t one_in = figures->check->terms.one_in;
     uint32_t count = 0;
     if (!prose->is_html) prose_put(prose, "[");
-    figures_warn_of_members(prose, figures, &count);
+    figures_warn_of_refutation(prose, figures, &count);
+    if (figures->decided + figures->undecided > 0 || figures->reviewed == 0)
+        figures_warn_of_members(prose, figures, &count);
     figures_warn_of_classes(prose, figures, &count);
-    if (figures->decided > 0 && (uint64_t)figures->tested_wrong * one_in > 2 * (uint64_t)figures->tested_verdicts) {
-        figures_begin_warning(prose, &count);
-        prose_put(
-            prose,
-            "About %.1f %% of the verdicts are wrong, far more than 1 in %u. The bound counts all unchecked cases, and only %.1f %% of them got a verdict.",
-            100 * figures_ratio(figures->tested_wrong, figures->tested_verdicts), one_in,
-            100 * figures_ratio(figures->verdicts, figures->unchecked));
-        if (figures->undecided > 0)
-            prose_put(prose, " It covers the whole table once a person has answered the undecided cases.");
-        figures_end_warning(prose);
-    }
+    figures_warn_of_coverage(prose, figures, &count);
     if (!prose->is_html) prose_put(prose, "]");
 }

@@ -5,7 +5,7 @@
 #include "library/arguments.h"
 #include "wire/terms.h"
 
-enum { OUTLOOK_SAMPLE_MIN = 200, OUTLOOK_SAMPLE_MAX = 4000 };
+enum { OUTLOOK_SAMPLE_MIN = 200, OUTLOOK_SAMPLE_MAX = 4000, OUTLOOK_GROWTH = 128 };
 
 /* Returns the votes of the row's most popular class. */
 static uint32_t outlook_count_backers(struct crowd_row row) {
@@ -44,6 +44,15 @@ int credimus_spot_foresee(const struct credimus_votes *votes, uint32_t witnesses
     return 0;
 }
 
+/* With a confidence, a larger sample can reach less, since it leaves fewer cases among which to allow a mistake. So this tries them in turn. */
+static uint32_t outlook_reaching(uint32_t size, size_t cases, const struct credimus_spot_terms *terms) {
+    const uint32_t most = (uint32_t)num_min_u64(cases, CREDIMUS_SAMPLE_MAX);
+    for (uint32_t tried = size;; tried = (uint32_t)num_min_u64(tried + 1 + tried / OUTLOOK_GROWTH, most)) {
+        if (credimus_spot_reach(cases, tried, terms->confidence) >= terms->one_in) return tried;
+        if (tried == most) return size;
+    }
+}
+
 /* The second half allows one more mistake with each `one_in` cases, so a size between two such steps is wasted. */
 uint32_t credimus_spot_advise(size_t cases, const struct credimus_spot_terms *terms, double rarest_share) {
     if (terms->one_in < ONE_IN_MIN || terms->one_in > ONE_IN_MAX || cases > INT32_MAX) return 0;
@@ -53,5 +62,6 @@ uint32_t credimus_spot_advise(size_t cases, const struct credimus_spot_terms *te
                                          (terms->is_by_class && (double)size * rarest_share < 2 * (double)step)))
         size++;
     size = num_min_u64((size + step - 1) / step * step, num_min_u64(cases, CREDIMUS_SAMPLE_MAX));
+    size = outlook_reaching((uint32_t)size, cases, terms);
     return !terms->is_by_class || (double)size * rarest_share >= (double)step ? (uint32_t)size : 0;
 }
