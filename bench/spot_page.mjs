@@ -20,7 +20,10 @@ try {
   await settled(page);
   if (!await shownSubject(page)) await hit(page, 'Enter');
   const times = [];
-  while (times.length < ANSWERS && await shownSubject(page)) times.push(await page.evaluate(timeAnswer));
+  while (times.length < ANSWERS && await shownSubject(page)) {
+    times.push(await page.evaluate(timeAnswer));
+    await settled(page);
+  }
   const [least, median, most] = [0, times.length >> 1, -1].map((at) => times.sort((a, b) => a - b).at(at)?.toFixed(0));
   console.log(`  ${await page.textContent('[aria-current=step]')}, ${await page.textContent('#count')}: the next case shows after ${median} ms (${least}..${most})`);
 } finally {

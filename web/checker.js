@@ -1,24 +1,36 @@
 // The page of `credimus spot-check --web`: one case at a time, by keyboard. All state is the server's (src/cmd/spot/spot_desk.c).
 // Invariant: a key counts only while its case is on the screen, and the next case shows only after the answer is on disk.
+import { FEW_CLASSES, classKeys, findClasses } from './checker_classes.js';
 import { byId, hint, html, theirs } from './dom.js';
 
 const BLANK = -1;
 const NO_CLASS = -2;
-const KEYS = '1234567890abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ,.';
+const KEYBOARD = '1234567890abcdefghijklmnopqrstuvwxyz';
 const KEY_NAMES = { ArrowLeft: '←', ArrowRight: '→', Escape: 'Esc', Delete: 'Del' };
-const DIGITS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
-const FEW_CLASSES = 10;
+const WRITES = ['write', 'end'];
 const SHORT_TEXT = 30;
 const LEAD_TEXT = 280;
 const TINY_IMAGE = 128;
 const LAST_LINE_PX = 24;
+/** A key bounces within this time, and nobody reads a case in it. */
+const BOUNCE_MS = 120;
+const HEARTBEAT_MS = 2000;
+/** The server gives each tab other cases. */
+const TAB = 1 + crypto.getRandomValues(new Uint32Array(1))[0];
 
 /** The server's last reply. */
 let view;
-let showsResult = false;
+/** @type {'cases' | 'result' | 'search'} */
+let mode = 'cases';
+/** The last search for a case. */
+let found;
 let isBusy = false;
+let heartbeat = Promise.resolve();
 /** What this tab has answered. @type {{place: number, answer: number}[]} */
 let trail = [];
+/** They outlive the case, so that no letter is lost while the next one loads. */
+const classField = html('input', { id: 'search', 'aria-label': 'Find a class', placeholder: 'Type a class; Enter takes the first', autocomplete: 'off', autocapitalize: 'off' });
+const caseField = html('input', { id: 'lookup', type: 'search', 'aria-label': 'Find a case', placeholder: 'An id, a label or words of the case; then Enter', maxlength: 100 });
 
 const number = (count) => count.toLocaleString('en');
 const left = () => view.count - view.answered;
@@ -27,8 +39,10 @@ const fileName = (path) => html('b', {}, theirs(path.split('/').at(-1)));
 
 // Calls.
 
+const send = (action, body, keepalive = false) => fetch(action, { method: 'POST', body: JSON.stringify({ ...body, tab: TAB }), keepalive });
+
 async function post(action, body) {
-  const reply = await (await fetch(action, { method: 'POST', body: JSON.stringify(body) })).json();
+  const reply = await (await send(action, body)).json();
   await Promise.all((reply.case?.cells ?? []).filter((cell) => cell.image).map(loadPicture));
   return reply;
 }
@@ -43,43 +57,76 @@ async function loadPicture(cell) {
   cell.picture = isThere ? image : [html('p', { class: 'missing' }, 'This is no image within the folder of --show:'), theirs(cell.text)];
 }
 
+function modeAfter(action, reply) {
+  if (action === 'find') return 'search';
+  const isOver = !reply.case && reply.answered === reply.count;
+  return reply.stage === 'review' && (reply.stage !== view?.stage || isOver || WRITES.includes(action)) ? 'result' : 'cases';
+}
+
+/** The result is written before it shows, which also gives the tab's case back. */
 async function exchange(action, body) {
   let reply = await post(action, body);
-  const isNewStage = reply.stage !== view?.stage;
-  if (isNewStage) trail = [];
+  const next = modeAfter(action, reply);
+  if (reply.stage !== view?.stage) trail = [];
   else if (action === 'answer' && !reply.error) trail.push(body);
-  const isResult = reply.stage === 'review' && (isNewStage || !reply.case || ['write', 'end'].includes(action));
-  if (isResult && !reply.written && !reply.error) reply = await post('write', {});
+  if (next === 'result' && !WRITES.includes(action) && !reply.error) reply = await post('write', {});
   else if (reply.error && action === 'answer') reply.error = `Your answer was not saved: ${reply.error}`;
-  [view, showsResult] = [reply, isResult];
+  found = reply.found ?? found;
+  [view, mode] = [reply, next];
 }
 
 async function call(action, body = {}) {
   if (isBusy) return;
   isBusy = true;
   byId('main').ariaBusy = 'true';
+  const steady = new Promise((resolve) => { setTimeout(resolve, body.step ? 0 : BOUNCE_MS); });
   if (action === 'close') byId('count').textContent = view.for_group ? 'Waiting for the group…' : 'Deciding…';
   try {
+    await heartbeat;
     await exchange(action, body);
     draw();
   } catch {
     byId('alert').textContent = 'The command has stopped, so this step is not confirmed. Your earlier answers are saved. Run it again, and open the new address.';
   }
+  await steady;
   isBusy = false;
   byId('main').ariaBusy = 'false';
 }
 
-const go = (place) => call('view', { stage: view.stage, place: Math.max(place, 0) });
-const goBack = () => isBusy || go(trail.pop()?.place ?? view.place - 1);
-const give = (answer) => call('answer', { stage: view.stage, place: view.place, subject: view.case.subject, was: view.case.answer, answer });
+/** Keeps this tab's case its own, and shows the other tabs' progress. A tab that waits takes the first case that is given back. */
+async function beat() {
+  if (isBusy || mode !== 'cases' || !view || view.ended || (!view.case && left() === 0)) return;
+  const reply = await (await send('view', view.case ? { stage: view.stage, place: view.place } : {})).json();
+  if (isBusy) return;
+  if (reply.stage !== view.stage || (!view.case && (reply.case || reply.answered === reply.count))) {
+    setTimeout(() => call('view'));
+  } else {
+    Object.assign(view, { answered: reply.answered, others: reply.others });
+    drawCount();
+  }
+}
+
+const go = (place, step) => call('view', { stage: view.stage, place: Math.max(place, 0), step });
+const goBack = () => isBusy || (trail.length > 0 ? go(trail.pop().place) : go(Math.min(view.place, view.count) - 1, -1));
+const find = () => call('find', { words: caseField.value });
+
+function give(answer) {
+  if (isBusy) return;
+  classField.value = '';
+  classField.blur();
+  call('answer', { stage: view.stage, place: view.place, subject: view.case.subject, was: view.case.answer, answer });
+}
 
 // Views.
 
 /** Every key is that of a button on the screen. The second half of a double click would answer the next case. */
 const keyed = (key, label, act, attributes = {}) => html('button', { type: 'button', 'data-key': key, onclick: ({ detail }) => detail > 1 || act(), ...attributes },
-  html('kbd', {}, KEY_NAMES[key] ?? key), label);
+  key && html('kbd', {}, KEY_NAMES[key] ?? key), label);
 
 const showAnswer = (answer) => answer !== BLANK && html('span', { class: 'chip' }, theirs(view.classes[answer] ?? 'no class'));
+/** What the table has for a case, and whose that is. */
+const showLabel = ({ answer, origin }) => (answer !== BLANK ? ['reviewed ', showAnswer(answer)]
+  : origin ? [origin.checked ? 'checked ' : 'verdict ', showAnswer(origin.label < 0 ? NO_CLASS : origin.label)] : 'undecided');
 /** It names the answer, so that a slip is seen at once. */
 const showWayBack = () => keyed('Backspace', ['Last answer', trail.length > 0 && showAnswer(trail.at(-1).answer)], goBack);
 
@@ -99,50 +146,67 @@ function showCells() {
     html('dt', {}, theirs(cell.name)), html('dd', { dir: 'auto' }, cell.picture ?? cell.text))));
 }
 
-/** A class that is a digit or a letter has that as its key. */
-function classKeys() {
-  const own = view.classes.map((name) => name.toLowerCase()).map((name) => (DIGITS.includes(name) ? String(DIGITS.indexOf(name)) : name))
-    .map((name, c, all) => name.length === 1 && KEYS.includes(name) && all.indexOf(name) === c && name);
-  const free = [...KEYS].filter((key) => !own.includes(key));
-  return own.map((key) => key || free.shift());
-}
-
 function showClasses() {
-  const keys = classKeys();
+  const keys = classKeys(view.classes);
   const isMany = view.classes.length > FEW_CLASSES;
   const buttons = view.classes.map((name, c) => keyed(keys[c], theirs(name), () => give(c), { 'aria-pressed': String(view.case.answer === c) }));
-  const list = html('div', { class: isMany ? 'classes many' : 'classes', role: 'group', 'aria-label': 'Classes' }, [...KEYS].map((key) => buttons[keys.indexOf(key)]));
-  const search = html('input', { id: 'search', 'aria-label': 'Find a class', placeholder: 'Press / to find a class; Enter takes the first', autocomplete: 'off' });
-  search.oninput = () => {
-    const typed = search.value.toLowerCase();
-    const found = view.classes.map((name, c) => ({ c, at: name.toLowerCase().indexOf(typed), size: typed ? name.length : 0 })).filter(({ at }) => at >= 0);
-    list.replaceChildren(...found.sort((a, b) => a.at - b.at || a.size - b.size).map(({ c }) => buttons[c]));
+  const order = [...buttons.keys()].sort((a, b) => (keys.every(Boolean) ? KEYBOARD.indexOf(keys[a]) - KEYBOARD.indexOf(keys[b]) : 0));
+  const list = html('div', { class: isMany ? 'classes many' : 'classes', role: 'group', 'aria-label': 'Classes' });
+  classField.classList.toggle('spare', !isMany && keys.every(Boolean));
+  classField.oninput = () => {
+    const shown = classField.value.trim() ? findClasses(view.classes, classField.value) : order;
+    list.classList.toggle('sought', shown !== order);
+    list.replaceChildren(...shown.map((c) => buttons[c]), shown.length === 0 ? hint('No class has these words. Esc clears them.') : '');
   };
-  search.onkeydown = ({ key }) => {
-    if (key === 'Enter' && search.value) list.querySelector('button')?.click();
-    if (key === 'Escape') draw();
+  classField.onkeydown = ({ key, repeat, isComposing }) => {
+    if (key === 'Enter' && !repeat && !isComposing && classField.value.trim()) list.querySelector('button')?.click();
+    if (key === 'Escape' || (key === 'Backspace' && !classField.value && !repeat)) {
+      classField.value = '';
+      draw();
+    }
   };
-  return [isMany && search, list];
+  classField.oninput(null);
+  return [classField, list];
+}
+
+function showTools() {
+  const { answer, origin } = view.case;
+  return html('div', { class: 'tools' },
+    !origin && [showWayBack(), keyed('ArrowLeft', 'Previous', () => go(view.place - 1, -1)), keyed('ArrowRight', 'Next', () => go(view.place + 1, 1))],
+    answer !== BLANK && keyed('Delete', origin ? 'Back to the verdict' : 'Clear', () => give(BLANK)),
+    !view.needs_classes && !origin?.checked && keyed('?', 'No class fits', () => give(NO_CLASS), { 'aria-pressed': String(answer === NO_CLASS) }),
+    origin ? keyed('Escape', 'Search', find) : isSample() ? left() === 0 && keyed('Escape', 'Done', () => call('view')) : keyed('Escape', 'Result', () => call('write')));
 }
 
 function showCase() {
-  const { subject, answer } = view.case;
+  const { subject, origin, taken } = view.case;
   return [
     html('section', { class: 'card' },
-      html('div', { class: 'title' }, html('h1', {}, `Case ${number(view.place + 1)} of ${number(view.count)}`),
-        hint('id ', html('span', { id: 'subject' }, theirs(subject)), view.case.number && ` · number ${view.case.number} in the topic`)),
+      html('div', { class: 'title' }, html('h1', {}, origin ? ['Label: ', showLabel(view.case)] : `Case ${number(view.place + 1)} of ${number(view.count)}`),
+        hint(taken && 'Open in another tab · ', 'id ', html('span', { id: 'subject' }, theirs(subject)), view.case.number && ` · number ${view.case.number} in the topic`)),
       html('div', { id: 'content', class: 'content', tabindex: 0, onscroll: markMore }, showCells()),
       html('p', { id: 'more', class: 'hint' }, html('kbd', {}, '↓'), 'There is more below')),
-    showClasses(),
-    html('div', { class: 'tools' },
-      showWayBack(), keyed('ArrowLeft', 'Previous', () => go(view.place - 1)), keyed('ArrowRight', 'Next', () => go(view.place + 1)),
-      answer !== BLANK && keyed('Delete', 'Clear', () => give(BLANK)),
-      !view.needs_classes && keyed('?', 'No class fits', () => give(NO_CLASS), { 'aria-pressed': String(answer === NO_CLASS) }),
-      isSample() ? left() === 0 && keyed('Escape', 'Done', () => call('view')) : keyed('Escape', 'Result', () => call('write'))),
+    origin?.checked ? hint('The sample is closed, so this answer can\'t be changed.') : showClasses(),
+    showTools(),
   ];
 }
 
-const showNearby = () => html('aside', {}, html('h2', {}, 'Your answers'),
+function showSearch() {
+  caseField.onkeydown = ({ key, isComposing }) => {
+    if (key === 'Enter' && !isComposing) find();
+    if (key === 'Escape') call('write');
+  };
+  const rows = found.cases.map((it) => html('button', { type: 'button', onclick: () => go(it.place) },
+    html('span', { class: 'place' }, theirs(it.subject)), theirs(it.text === it.subject ? '' : it.text), html('span', { class: 'label' }, showLabel(it))));
+  return [
+    html('div', { class: 'onward' }, html('h1', {}, 'Look up a case')), caseField,
+    html('section', { id: 'found', class: 'card list' }, rows, found.more && hint('There are more. Add a word.'),
+      rows.length === 0 && hint(caseField.value.trim() ? 'No case has all of these words.' : 'Find any case of the table, to see its label or to correct its verdict.')),
+    html('div', { class: 'tools' }, keyed('Escape', 'Result', () => call('write'))),
+  ];
+}
+
+const showNearby = () => html('aside', { class: 'list' }, html('h2', {}, 'Answers'),
   view.nearby.map(({ place, text, answer }) => html('button', { type: 'button', onclick: () => go(place), 'aria-current': place === view.place && 'true' },
     html('span', { class: 'place' }, number(place + 1)), theirs(text), showAnswer(answer))),
   hint('Each answer is saved at once in ', fileName(view.sheet), '.'),
@@ -156,32 +220,50 @@ const showClosing = () => showPause(`All ${number(view.count)} cases are answere
   keyed('Enter', 'Close the sample and see the result', () => call('close'), { class: 'primary' }),
   html('div', { class: 'tools' }, showWayBack(), keyed('ArrowLeft', 'Look through them', () => go(view.count - 1))));
 
+const showWaiting = () => showPause('Other tabs have the last cases', html('p', {}, 'This tab goes on as soon as they are answered, or one of those tabs is closed.'),
+  html('div', { class: 'tools' }, showWayBack(), !isSample() && keyed('Escape', 'Result', () => call('write'))));
+
 const showFiles = () => ['The table is in ', fileName(view.table), view.report && [', and the report in ', fileName(view.report)], '.'];
 
 const showResult = () => [
   html('div', { class: 'onward' },
     html('div', {}, html('h1', {}, left() > 0 ? `${number(left())} undecided ${left() === 1 ? 'case is' : 'cases are'} left for you` : 'No undecided case is left'), view.written && hint(showFiles())),
+    keyed('/', 'Look up a case', find),
     left() > 0 ? [keyed('q', 'Stop for now', () => call('end')), keyed('Enter', 'Answer them', () => call('view'), { class: 'primary' })]
       : [view.count > 0 && keyed('Backspace', 'Last answer', goBack), keyed('Enter', 'Finish', () => call('end'), { class: 'primary' })]),
   html('iframe', { id: 'report', src: 'report', title: 'The report' }),
 ];
 
+function drawCount() {
+  byId('count').replaceChildren(html('b', {}, number(left())), ` left of ${number(view.count)}`, view.others > 0 ? ` · ${view.others + 1} tabs` : '');
+  byId('progress').value = view.count > 0 ? view.answered / view.count : 1;
+}
+
 function drawHeader() {
-  const current = isSample() ? 0 : showsResult ? 1 : 2;
+  const current = isSample() ? 0 : mode !== 'cases' || view.case?.origin ? 1 : 2;
   const steps = { [isSample() ? '1. Sample' : '✓ Sample']: isSample() && 'view', '2. Result': !isSample() && 'write', '3. Undecided cases': !isSample() && left() > 0 && 'view' };
   byId('steps').replaceChildren(...Object.entries(steps).map(([name, action], step) =>
     html('button', { type: 'button', disabled: !action || view.ended, onclick: () => call(action), 'aria-current': step === current && 'step' }, name)));
-  byId('count').replaceChildren(html('b', {}, number(left())), ` left of ${number(view.count)}`);
-  byId('progress').value = view.count > 0 ? view.answered / view.count : 1;
+  drawCount();
+  document.title = `Spot check of ${view.name}`;
+  byId('name').replaceChildren(theirs(view.name));
   byId('alert').textContent = view.error && `${view.error}.`;
+  byId('notice').replaceChildren(...(view.missing_images && trail.length === 0 ? ['Before you begin, mend the ', theirs(view.missing_images), '.'] : []));
+}
+
+function showWork() {
+  if (view.ended) {
+    return showPause('Everything is saved', html('p', {}, showFiles()),
+      hint(view.others > 0 ? 'You can close this tab. The command goes on for the other tabs.' : 'You can close this tab. The same command opens the page again.'));
+  }
+  if (mode !== 'cases') return mode === 'result' ? showResult() : showSearch();
+  return view.case ? showCase() : left() > 0 ? showWaiting() : showClosing();
 }
 
 function draw() {
-  const work = view.ended ? showPause('Everything is saved', html('p', {}, showFiles()), hint('You can close this tab. The same command opens the page again.'))
-    : showsResult ? showResult() : view.case ? showCase() : showClosing();
   drawHeader();
-  byId('main').replaceChildren(html('div', { class: 'work' }, work), showsResult ? '' : showNearby());
-  (byId('content') ?? byId('main')).focus({ preventScroll: true });
+  byId('main').replaceChildren(html('div', { class: 'work' }, showWork()), mode === 'cases' && !view.case?.origin ? showNearby() : '');
+  (byId('lookup') ?? (classField.value && byId('search') || byId('content')) ?? byId('main')).focus({ preventScroll: true });
   markMore();
   // With the focus, the report scrolls by keyboard, and it passes the other keys on.
   byId('report')?.addEventListener('load', ({ target }) => {
@@ -190,16 +272,19 @@ function draw() {
   });
 }
 
+/** A letter that is no key begins a class's name. */
 function press(event) {
   const { key, target } = event;
   if (event.ctrlKey || event.metaKey || event.altKey || target.matches(key === 'Enter' ? 'input, button' : 'input')) return;
   const buttons = [...byId('main').querySelectorAll('[data-key]')];
-  const [found] = [key, key.toLowerCase()].flatMap((name) => buttons.filter(({ dataset }) => dataset.key === name));
-  if (found || key === '/') event.preventDefault();
-  if (key === '/') byId('search')?.focus();
-  if (!event.repeat || key.startsWith('Arrow')) found?.click();
+  const [button] = [key, key.toLowerCase()].flatMap((name) => buttons.filter(({ dataset }) => dataset.key === name));
+  if (button || key === '/') event.preventDefault();
+  if (!button && /^\S$/u.test(key)) byId('search')?.focus();
+  if (!event.repeat || key.startsWith('Arrow')) button?.click();
 }
 
 document.addEventListener('keydown', press);
 addEventListener('resize', markMore);
+addEventListener('pagehide', () => send('leave', {}, true));
+setInterval(() => { heartbeat = beat().catch(() => {}); }, HEARTBEAT_MS);
 call('view');

@@ -47,7 +47,7 @@ from ._errors import (
 )
 from ._events import Event, Events
 from ._evidence import Evidence
-from ._figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFigures
+from ._figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFigures, TableClass, TableFigures
 from ._follow import Follower, Update, follow
 from ._library import version as _version
 from ._logged import Clock, LoggedReport, Tip, verify_report
@@ -86,8 +86,8 @@ __all__ = [
     "Lack", "Lead", "LeftOut", "ListStanding", "Listing", "LoggedReport", "Member", "MemberFigures", "Move", "Moved",
     "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading",
     "Refusal", "Refused", "Reported", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase", "SpotCheck",
-    "SpotChecked", "Standing", "State", "Status", "Terms", "Textbook", "Tip", "ToReview", "Topic", "Total",
-    "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed",
-    "Written", "combine", "decide", "decide_many", "follow", "verify", "verify_absence", "verify_blocklist",
+    "SpotChecked", "Standing", "State", "Status", "TableClass", "TableFigures", "Terms", "Textbook", "Tip", "ToReview",
+    "Topic", "Total", "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict",
+    "Weighed", "Written", "combine", "decide", "decide_many", "follow", "verify", "verify_absence", "verify_blocklist",
     "verify_list", "verify_receipt", "verify_report", "verify_spot_check", "verify_table",
 ]  # fmt: skip

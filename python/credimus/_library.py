@@ -431,6 +431,12 @@ class SpotTable(Structure):
     ]  # fmt: skip
 
 
+class SpotCaption(Structure):
+    """struct credimus_spot_caption"""
+
+    _fields_ = [("name", c_char_p), ("date", c_char_p)]
+
+
 class Tip(Structure):
     """struct credimus_tip"""
 
@@ -453,7 +459,7 @@ class Logged(Structure):
     ]  # fmt: skip
 
 
-SPOT_JSON, SPOT_HTML, SPOT_TEXT_SIZE = 0, 1, 1000000
+SPOT_JSON, SPOT_HTML, SPOT_TEXT_SIZE, SPOT_NO_CLASS = 0, 1, 1000000, -2
 FAULT = POINTER(c_char_p)
 BUFFER = (c_char_p, c_size_t)
 
@@ -504,7 +510,9 @@ library.credimus_spot_decide.argtypes = (
 library.credimus_spot_foresee.argtypes = (POINTER(Votes), c_uint32, POINTER(SpotOutlook), FAULT)
 library.credimus_spot_advise.argtypes = (c_size_t, POINTER(SpotTerms), c_double)
 library.credimus_spot_advise.restype = c_uint32
-library.credimus_spot_describe.argtypes = (POINTER(Draw), POINTER(SpotTable), c_int, *BUFFER, FAULT)
+library.credimus_spot_describe_batch.argtypes = (
+    POINTER(Draw), POINTER(SpotTable), POINTER(SpotCaption), c_int, *BUFFER, FAULT,
+)  # fmt: skip
 library.credimus_nats.argtypes = (c_char_p, POINTER(c_int64))
 library.credimus_listing_next.argtypes = (POINTER(Listing), POINTER(List), POINTER(ListingEntry))
 library.credimus_listing_find.argtypes = (POINTER(Listing), c_char_p, POINTER(ListingEntry))

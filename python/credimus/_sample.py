@@ -3,7 +3,6 @@
 import csv
 import io
 import re
-import warnings
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import KW_ONLY, InitVar, dataclass
 from importlib import import_module
@@ -19,7 +18,14 @@ from ._workbook import as_csv
 
 _COLUMNS = ["subject", "truth", "draw"]
 _TITLES_MAX = 100  # lines above the header
+_TERMS = re.compile(r"1 in \d+( by class| with \d+ % confidence)?")  # as the last column has them
 REVIEW_MARK = "review-"  # before the stamp
+
+
+def refuse_workbook_name(path: FilePath) -> None:
+    """Nobody would expect text under such a name."""
+    if Path(path).suffix.lower() in (".xlsx", ".xlsm", ".xlsb", ".xls", ".ods"):
+        raise ValueError(f"{path} would be no workbook; end a sheet's name in .csv, which every spreadsheet opens")
 
 
 def frame_of(columns: Mapping[str, Sequence[Any]], ids: Sequence[Any], names: Sequence[Any]) -> Any:
@@ -51,6 +57,7 @@ class _Origin:
     _index_names: Any = ()
     _hidden: Any = ()
     _rows: Any = None
+    _terms: Any = ""
 
 
 @dataclass(frozen=True, repr=False)
@@ -64,9 +71,12 @@ class _ToAnswer(_Origin):
     _index_names: InitVar[tuple[Any, ...]] = ()
     _hidden: InitVar[tuple[str, ...]] = ()
     _rows: InitVar[int | None] = None
+    _terms: InitVar[str] = ""
 
-    def __post_init__(self, _index_names: tuple[Any, ...], _hidden: tuple[str, ...], _rows: int | None) -> None:
-        vars(self).update(_index_names=_index_names, _hidden=_hidden, _rows=_rows)
+    def __post_init__(
+        self, _index_names: tuple[Any, ...], _hidden: tuple[str, ...], _rows: int | None, _terms: str
+    ) -> None:
+        vars(self).update(_index_names=_index_names, _hidden=_hidden, _rows=_rows, _terms=_terms)
 
     def __len__(self) -> int:
         return len(self.cases)
@@ -82,16 +92,15 @@ class _ToAnswer(_Origin):
 
     def save(self, path: FilePath, show: Any = None) -> None:
         """Write the same as the command's sheet. Raises `FileExistsError` rather than replace any answers."""
-        shown = self._shown(show)
-        lines = [[*map(_text_cell, shown), *_COLUMNS]]
+        refuse_workbook_name(path)
+        shown, terms = self._shown(show), {"terms": self._terms} if self._terms else {}
+        lines = [[*map(_text_cell, shown), *_COLUMNS, *terms]]
         for subject, *cells in zip(self.subjects, *shown.values(), strict=True):
-            lines.append([*map(_text_cell, cells), _cell(text_of(subject)), "", self.draw])
+            lines.append([*map(_text_cell, cells), _cell(text_of(subject)), "", self.draw, *terms.values()])
         text = "".join(",".join(line) + "\n" for line in lines)
         encoding = "utf-8" if text.isascii() else "utf-8-sig"
         with open(path, "w" if _is_blank(path, shown) else "x", encoding=encoding, newline="") as file:
             file.write(text)
-        if Path(path).suffix.lower() in (".xlsx", ".xls", ".ods"):
-            warnings.warn(f"{path} holds CSV; for a spreadsheet, rename it to end in .csv", stacklevel=2)
 
     def _shown(self, show: Any) -> dict[str, list[Any]]:
         if show is None:
@@ -130,7 +139,7 @@ class Sample(_ToAnswer):
 
 def _heading(name: object) -> str:
     text = " ".join(text_of(name).split())
-    return text + "_shown" * (text.lower() in (*_COLUMNS, "case"))
+    return text + "_shown" * (text.lower() in (*_COLUMNS, "case", "terms"))
 
 
 def _quoted(text: str) -> str:
@@ -151,13 +160,13 @@ def _text_cell(cell: object) -> str:
 def _is_blank(path: FilePath, shown: Collection[str]) -> bool:
     """A workbook may hold more than its cells."""
     try:
-        return not is_zipfile(path) and all(sum(map(bool, row)) <= 2 and not row[1] for row in _rows(path, shown))
+        return not is_zipfile(path) and not any(row[1] or any(row[4:]) for row in _rows(path, shown))
     except (OSError, ValueError):
         return False
 
 
 def _rows(path: FilePath, shown: Collection[str] = ()) -> list[list[str]]:
-    """Each with the sample's own columns first, and without the shown ones."""
+    """Each with the sample's own columns and its terms first, and without the shown ones."""
     data = Path(path).read_bytes()
     data = as_csv(data, path) if data.startswith(b"PK\3\4") else data
     csv.field_size_limit(max(csv.field_size_limit(), len(data)))  # a shown text can be long
@@ -181,7 +190,12 @@ def _arranged(path: FilePath, table: list[list[str]], shown: Collection[str]) ->
     places = [header.index(name) for name in _COLUMNS]
     dropped = {i for i, name in enumerate(table[0]) if name in shown}
     rows = [{i: cell.strip(" \t\xa0") for i, cell in enumerate(row) if i not in dropped} for row in table[1:]]
-    return [[*(row.pop(i, "") for i in places), *row.values()] for row in rows]
+    named = [i for i, name in enumerate(header) if name == "terms"]  # an older sample may have one of the user's own
+
+    def terms_of(row: dict[int, str]) -> str:
+        return next((row.pop(i) for i in named if _TERMS.fullmatch(row.get(i, ""))), "")
+
+    return [[*(row.pop(i, "") for i in places), terms_of(row), *row.values()] for row in rows]
 
 
 def reviews_in(path: FilePath, draw: str, subjects: Collection[str]) -> list[tuple[str, str]]:
@@ -199,7 +213,7 @@ class Sheet:
         self._path, self._rows = path, [row for row in _rows(path) if row[0] or row[2]]
         if not self._rows:
             raise ValueError(f"{path} has no rows")
-        self.draw = self._rows[0][2]
+        self.draw, self._terms = self._rows[0][2], next((row[3] for row in self._rows if row[3]), "")
         if self.draw.startswith(REVIEW_MARK):
             raise ValueError(f"{path} has cases that were not drawn, but left for review; give it as reviewed=")
         if strays := [row[0] for row in self._rows if not row[2] or (self.draw and row[2] != self.draw)]:

@@ -3,8 +3,10 @@
 import secrets
 import warnings
 from array import array
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from ctypes import c_char_p, create_string_buffer, pointer
+from dataclasses import replace
+from datetime import datetime, timezone
 from difflib import get_close_matches
 from numbers import Integral
 from os import PathLike
@@ -14,13 +16,14 @@ from . import _library
 from ._arrays import address, call, is_missing, number, zeros
 from ._connection import FilePath
 from ._labels import Names, columns_of, labelled, some, text_of
-from ._library import NO_ANSWER, ONE_IN_MAX, SAMPLE_MAX, STAMP_SIZE, library
+from ._library import NO_ANSWER, ONE_IN_MAX, SAMPLE_MAX, SPOT_NO_CLASS, STAMP_SIZE, library
 from ._reading import Scale
 from ._sample import Sample, Sheet, reviews_in
 from ._spot_checked import CHECKED, DECIDED, LEFT_OUT, REVIEWED, SpotCase, SpotChecked, Weighed
 from ._votes import Votes
 
 __all__ = ["SpotCase", "SpotCheck", "SpotChecked", "Weighed"]  # stored pickles look for them here
+_NO_CLASS = "(no class)"  # as the page saves it
 
 
 def _whole(value: object, name: str, least: int, most: int) -> int:
@@ -37,10 +40,16 @@ def _terms(one_in: int, confidence: int | None, by_class: bool) -> _library.Spot
     return _library.SpotTerms(_whole(one_in, "one_in", 2, ONE_IN_MAX), percent, bool(by_class))
 
 
+def _spelt(terms: _library.SpotTerms) -> str:
+    """As a sample's column "terms" has them."""
+    more = f" with {terms.confidence} % confidence" if terms.confidence else " by class" * terms.is_by_class
+    return f"1 in {terms.one_in}{more}"
+
+
 class _Draw:
     """One draw in the library, with all that it borrows."""
 
-    def __init__(self, votes: Votes, stamp: _library.Stamp) -> None:
+    def __init__(self, votes: Votes, stamp: _library.Stamp, terms: str) -> None:
         self.votes, self._borrowed = votes, votes.for_library()
         size = library.credimus_draw_size(self._borrowed, stamp.size)
         self._draw = _library.Draw.from_buffer(zeros("Q", size // 8 + 1))
@@ -50,6 +59,7 @@ class _Draw:
         self.sample = Sample(
             [votes.given[case] for case in cases], cases, text.value.decode(), reach,
             _index_names=votes.index_names, _hidden=(*votes.members, *votes.classes.texts), _rows=len(votes.given),
+            _terms=terms,
         )  # fmt: skip
         self.subjects = [votes.subjects[case] for case in cases]
         if left_out := len(votes.subjects) - self._draw.cases:
@@ -58,14 +68,20 @@ class _Draw:
                 f"{left_out} rows are left out, since fewer than {witnesses=} members name them", stacklevel=3
             )
 
+    def most_odds(self, terms: _library.SpotTerms) -> int:
+        """With the confidence of these terms."""
+        return int(library.credimus_spot_reach(self._draw.cases, len(self.sample), terms.confidence))
+
     def reach(self, terms: _library.SpotTerms) -> _library.SpotTerms:
         """The terms, if this sample can meet them."""
         size = len(self.sample)
-        if terms.one_in > (reach := library.credimus_spot_reach(self._draw.cases, size, terms.confidence)):
+        if terms.one_in > (reach := self.most_odds(terms)):
             raise ValueError(f"a sample of {size} is too small for 1 in {terms.one_in}: it reaches 1 in {reach}")
         return terms
 
-    def decide(self, truth: object, terms: _library.SpotTerms, reviewed: object = None) -> SpotChecked:
+    def decide(
+        self, truth: object, terms: _library.SpotTerms, name: str | None, reviewed: object = None
+    ) -> SpotChecked:
         """The table."""
         votes, rows, report = self.votes, len(self.votes.subjects), _library.SpotReport()
         truths = _truths(_in_order(truth, self.subjects), self.subjects, votes.classes)
@@ -77,11 +93,17 @@ class _Draw:
             warnings.warn(f"the sample's second half has {found}, and it takes {needed} to rule it out", stacklevel=3)
         weighed = (Weighed(it.weight, it.votes, it.right) for it in report.members)
         reviews = {} if reviewed is None else self._reviews(reviewed, fates, answers)
-        described = self._describe(_library.SpotTable(address(fates), pointer(verdicts), pointer(report)), reviews)
+        notes = []
+        if self.sample._terms not in ("", _spelt(terms)):
+            notes.append(f"The sample was drawn for {self.sample._terms}, and decided at {_spelt(terms)}.")
+            advice = "Give decide the terms of the draw; choosing others after seeing a result adds errors"
+            warnings.warn(f"{notes[0]} {advice}", stacklevel=3)
+        decision = _library.SpotTable(address(fates), pointer(verdicts), pointer(report))
+        described = self._describe(decision, reviews, name, notes)
         counts = list(report.rows)
         for row, answer in reviews.items():
             counts[fates[row]] -= 1
-            fates[row], answers[row], odds[row] = REVIEWED, answer, 0
+            fates[row], answers[row], odds[row] = REVIEWED, max(answer, NO_ANSWER), 0
         decided, unsure, unbacked = counts[DECIDED:CHECKED]
         ballots = array("H", self._draw.ballots[: 2 * rows])
         table = SpotChecked(
@@ -98,36 +120,50 @@ class _Draw:
         """Classes by row."""
         rows, found = {subject: row for row, subject in enumerate(self.votes.subjects)}, dict[int, int]()
         passed_over: dict[str, list[str]] = {}
-        is_file = isinstance(reviewed, str | PathLike)
-        for subject, word in reviews_in(str(reviewed), self.sample.draw, rows) if is_file else _by_subject(reviewed):
+        contradicted = dict[str, None]()
+        for subject, word in self._review_rows(reviewed, rows):
             if is_missing(word) or not text_of(word):
                 continue
             row, answer = rows.get(subject), _class_of(word, self.votes.classes)
+            answer = SPOT_NO_CLASS if answer == NO_ANSWER and text_of(word) == _NO_CLASS else answer
             if row is None or fates[row] == LEFT_OUT:
                 passed_over.setdefault("the table has no such case", []).append(subject)
-            elif answer < 0:
+            elif answer == NO_ANSWER:
                 passed_over.setdefault("they are none of the classes", []).append(subject)
-            elif fates[row] == CHECKED and answer != answers[row]:
+            elif fates[row] == CHECKED and max(answer, NO_ANSWER) != answers[row]:
                 passed_over.setdefault("they differ from the sample, which can't be changed", []).append(subject)
             elif fates[row] != CHECKED and found.setdefault(row, answer) != answer:
-                raise ValueError(f"reviewed has two different answers for {subject!r}")
+                contradicted[subject] = None
+        if contradicted:
+            raise ValueError(f"reviewed has two different answers for {some(list(contradicted))}")
         for why, subjects in passed_over.items():
             warnings.warn(f"{len(subjects)} reviews were passed over, since {why}: {some(subjects)}", stacklevel=4)
         return found
 
-    def _describe(self, table: _library.SpotTable, reviews: dict[int, int]) -> tuple[bytes, str]:
+    def _review_rows(self, reviewed: object, subjects: Collection[str]) -> Iterator[tuple[str, Any]]:
+        for sheet in reviewed if isinstance(reviewed, list | tuple) and reviewed else [reviewed]:
+            is_file = isinstance(sheet, PathLike) or (isinstance(sheet, str) and sheet not in self.votes.classes.texts)
+            yield from reviews_in(str(sheet), self.sample.draw, subjects) if is_file else _by_subject(sheet)
+
+    def _describe(
+        self, table: _library.SpotTable, reviews: dict[int, int], batch: str | None, notes: list[str]
+    ) -> tuple[bytes, str]:
         """The figures as JSON, and the report."""
         members, column = self.votes.members, array("b", [NO_ANSWER]) * len(self.votes.subjects)
         for row, answer in reviews.items():
             column[row] = answer
-        notes = [f"{name}: read as {'scores' if it.gaps else 'labels'}" for name, it in members.items()]
+        notes = [*(f"{name}: read as {'scores' if it.gaps else 'labels'}" for name, it in members.items()), *notes]
         table.reviews, table.notes_count = address(column), len(notes)
         table.members, table.notes = (
             (c_char_p * len(texts))(*(it.encode(errors="replace") for it in texts)) for texts in (members, notes)
         )
         text, described = create_string_buffer(_library.SPOT_TEXT_SIZE), []
+        caption = _library.SpotCaption(
+            (batch or f"draw {self._draw.stamp.seed.decode()}").encode(errors="replace"),
+            f"{datetime.now(timezone.utc):%Y-%m-%d %H:%M} UTC".encode(),
+        )
         for form in _library.SPOT_JSON, _library.SPOT_HTML:
-            call(library.credimus_spot_describe, self._draw, table, form, text, len(text))
+            call(library.credimus_spot_describe_batch, self._draw, table, caption, form, text, len(text))
             described.append(text.value)
         return described[0], described[1].decode()
 
@@ -243,7 +279,8 @@ class SpotCheck:
                 cases, drawn and undecided ones together.
             witnesses: How many members must name a case, and back its answer. Default: a third.
             seed: Only to repeat a draw. One that a member could guess voids the bound.
-            one_in: What you will give to `decide`, and so are `confidence` and `by_class`. "auto" depends on them.
+            one_in: What you will give to `decide`, and so are `confidence` and `by_class`. "auto" depends on them, and
+                the sample remembers them.
 
         Raises:
             ValueError: The sample could not reach `one_in`.
@@ -252,10 +289,12 @@ class SpotCheck:
             UserWarning: The members agree so seldom that most cases can't be decided.
         """
         terms = _terms(20 if one_in is None else one_in, confidence, by_class)
-        draw = _Draw(self._votes, self._stamp(size, witnesses, seed, terms))
+        draw = _Draw(self._votes, self._stamp(size, witnesses, seed, terms), "")
         if size == "auto" or one_in is not None:
             draw.reach(terms)
-        return draw.sample
+        elif (reach := draw.most_odds(terms)) >= 2:
+            terms.one_in = min(terms.one_in, reach)
+        return replace(draw.sample, _terms=_spelt(terms))
 
     def decide(
         self,
@@ -266,6 +305,7 @@ class SpotCheck:
         confidence: int | None = None,
         by_class: bool = False,
         reviewed: Iterable[object] | FilePath | None = None,
+        name: str | None = None,
     ) -> SpotChecked:
         """Weigh the members on half of the sample, and measure their pool on the other half.
 
@@ -277,17 +317,21 @@ class SpotCheck:
             confidence: A percentage. The bound then holds for this very table, in so many of 100 draws.
             by_class: Keep the bound within each true class.
             reviewed: Answers outside the sample, also corrections of verdicts: a mapping or Series by subject, or the
-                filled frame or file of `SpotChecked.to_review`. They change no other row, no weight and no bound.
+                filled frame or file of `SpotChecked.to_review`. A list has several people's. "(no class)" says
+                that none fits. They change no other row, no weight and no bound.
+            name: What the report calls this batch.
 
         Raises:
             ValueError: The votes or the sample's rows have changed since the draw, or it is too small for these odds.
+                Or reviews contradict each other.
 
         Warns:
-            UserWarning: Answers are blank, or no class. They count as mistakes. Or the report has a warning.
+            UserWarning: Answers are blank, or no class. They count as mistakes. Or the sample was drawn for other terms,
+                or the report has a warning.
         """
         source, stamp = sample if isinstance(sample, Sample) else Sheet(sample), _library.Stamp()
         call(library.credimus_stamp_read, text := source.draw.encode(), len(text), stamp)
-        draw = _Draw(self._votes, stamp)
+        draw = _Draw(self._votes, stamp, source._terms)
         if isinstance(source, Sheet):
             written = source.truths(draw.subjects)
             if truth is not None and (any(written) or labelled(truth, "truth").labels is None):
@@ -296,7 +340,7 @@ class SpotCheck:
         else:
             subjects = list(map(text_of, source.subjects))
             truth = dict(zip(subjects, _in_order(truth, subjects), strict=True))
-        return draw.decide(truth, draw.reach(_terms(one_in, confidence, by_class)), reviewed)
+        return draw.decide(truth, draw.reach(_terms(one_in, confidence, by_class)), name, reviewed)
 
     def run(
         self,
@@ -308,12 +352,13 @@ class SpotCheck:
         by_class: bool = False,
         witnesses: int | None = None,
         seed: str | int | None = None,
+        name: str | None = None,
     ) -> SpotChecked:
         """Both steps. `answer` is called once, with the drawn subjects, and returns their truth."""
         terms = _terms(one_in, confidence, by_class)
-        draw = _Draw(self._votes, self._stamp(size, witnesses, seed, terms))
+        draw = _Draw(self._votes, self._stamp(size, witnesses, seed, terms), _spelt(terms))
         draw.reach(terms)
-        return draw.decide(answer(list(draw.sample.subjects)), terms)
+        return draw.decide(answer(list(draw.sample.subjects)), terms, name)
 
     def _stamp(
         self, size: int | str, witnesses: int | None, seed: str | int | None, terms: _library.SpotTerms

@@ -11,7 +11,7 @@ import msgspec
 from ._arrays import Rows
 from ._connection import FilePath
 from ._figures import Figures
-from ._sample import REVIEW_MARK, Sample, ToReview, frame_of
+from ._sample import REVIEW_MARK, Sample, ToReview, frame_of, refuse_workbook_name
 
 DECIDED, UNSURE, UNBACKED, CHECKED, LEFT_OUT, REVIEWED = range(6)
 _Status = Literal["decided", "undecided", "checked", "left out", "reviewed"]
@@ -52,7 +52,8 @@ class SpotChecked(Rows[SpotCase]):
     Attributes:
         answers: The place of each outcome among the `hypotheses`; -1 if there is none.
         odds: For each case, the largest `one_in` that would decide it.
-        wrong_at_most: No more of this table's verdicts are wrong, in `confidence` of 100 draws.
+        wrong_at_most: No more verdicts were wrong before any review, in `confidence` of 100 draws. `figures.table` has
+            the limit for the table as it now is.
     """
 
     hypotheses: tuple[str, ...]
@@ -77,7 +78,8 @@ class SpotChecked(Rows[SpotCase]):
     def __repr__(self) -> str:
         reviewed = f"{self.reviewed} reviewed, " * bool(self.reviewed)
         counts = f"{len(self.sample)} checked, {self.decided} decided, {reviewed}{self.undecided} undecided"
-        return f"<SpotChecked: {counts}; at most {self.wrong_at_most} wrong, with {self.confidence} % confidence>"
+        wrong = now.wrong_at_most if self._json and (now := self.figures.table) else self.wrong_at_most
+        return f"<SpotChecked: {counts}; at most {wrong} wrong, with {self.confidence} % confidence>"
 
     def _repr_html_(self) -> str | None:
         return self._html[self._html.find("<style>") :] or None
@@ -89,7 +91,7 @@ class SpotChecked(Rows[SpotCase]):
 
     @property
     def figures(self) -> Figures:
-        """The report's figures: coverage, error rate, and those of each class and member."""
+        """The report's figures: the table's accuracy, coverage, and those of each class and member."""
         self._need_report()
         return msgspec.json.decode(self._json, type=Figures)
 
@@ -119,6 +121,7 @@ class SpotChecked(Rows[SpotCase]):
     def save_report(self, path: FilePath) -> None:
         """Write the report as one HTML file. Raises `FileExistsError` rather than replace a file of another kind."""
         self._need_report()
+        refuse_workbook_name(path)
         may_replace = Path(path).is_file() and Path(path).read_bytes()[:15].lower() in (b"", b"<!doctype html>")
         with open(path, "w" if may_replace else "x", encoding="utf-8") as file:
             file.write(self._html)

@@ -222,7 +222,10 @@ def _settle_numbered(outputs: Mapping[str, Output | Ballots], classes: Names) ->
 def _unlike_a_file(output: Output, guesses: Guesses, has_sureness: bool) -> str | None:
     """Why the command would have other votes from the same table, and so refuse this sample."""
     if output.index is not None and UNREADABLE in guesses.answers:
-        return "it does not name the cases with NaN, whereas a file's empty row abstains; for that, give None or a tie"
+        return (
+            "it does not name the cases with NaN, whereas a file's empty row abstains, so the command will refuse this "
+            "sample; to abstain, give None or a tie, or read labels with read_csv(keep_default_na=False)"
+        )
     gaps = [it for it in guesses.gaps or () if it >= 0] if has_sureness else []
     if gaps and max(gaps) <= 100 and sum(gaps) > 10 * len(gaps):
         return "its sureness looks like percentages; divide it by 100 to have the same sample as the command"

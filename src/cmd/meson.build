@@ -62,13 +62,15 @@ cmd_library_sources = files(
   'spot/lapse.c', 'spot/spot_check.c', 'spot/spot_jury.c', 'spot/spot_options.c', 'spot/spot_report.c', 'spot/spot_results.c',
   'spot/spot_steps.c', 'spot/spot_view.c', 'spot/spot_votes.c', 'spot/spot_group.c', 'spot/spot_member.c',
   'spot/spot_answers.c', 'spot/spot_desk.c', 'spot/spot_image.c', 'spot/spot_parent.c', 'spot/spot_reviews.c', 'spot/spot_server.c',
+  'spot/spot_claims.c', 'spot/spot_lookup.c', 'spot/spot_pictures.c', 'spot/spot_typed.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/group_continue.c', 'recover/log.c',
   'recover/refounding.c', 'recover/restore.c', 'recover/resubmit.c', 'recover/snapshot_case.c',
   'recover/snapshot_restore.c', 'recover/snapshot_save.c', 'recover/snapshot_verify.c',
 )
 checker_files = custom_target('checker_files', output: 'checker_files.c',
-  input: files('../../web/checker.html', '../../web/checker.css', '../../web/checker.js', '../../web/dom.js', '../../web/icon.svg'),
+  input: files('../../web/checker.html', '../../web/checker.css', '../../web/checker.js', '../../web/checker_classes.js',
+    '../../web/dom.js', '../../web/icon.svg'),
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
 model_tables = files('../../examples/models/truth.csv')
 foreach model : ['m0', 'm1', 'm2', 'm3']

@@ -26,7 +26,7 @@ const write = (name, head, cell, ids = IDS) => writeFileSync(join(folder, name),
 const command = (...words) => execFileSync(resolve(process.env.CREDIMUS), ['spot-check', ...FILES, ...words], { cwd: folder, stdio: 'pipe' });
 const truthOf = (id) => CLASSES[IDS.indexOf(id) % 3];
 const textOf = (id) => `<img src=x onerror=alert(1)> is the text of ${id}`;
-const looksRight = async (page, name) => assert.deepEqual(await faultsOfViews(page, 'checker', { [name]: ['#', 'h1'] }), []);
+const looksRight = async (page, name, mark = 'h1') => assert.deepEqual(await faultsOfViews(page, 'checker', { [name]: ['#', mark] }), []);
 
 // All abstain on every fourth case, so that some stay undecided.
 FILES.forEach((name, m) => write(name, 'label', (id, i) => (i % 4 === 0 ? '' : CLASSES[(i + (i % 7 === m)) % 3])));
@@ -106,13 +106,76 @@ pageTest('images show on a small screen, and one of many classes is found by its
   IDS.forEach((id) => writeFileSync(join(folder, 'images', `${id}.gif`), GIF));
   await page.setViewportSize({ width: 390, height: 800 });
   await page.emulateMedia({ colorScheme: 'dark' });
-  await open(page, '--show', 'images', '-o', 'pets.csv', '--hypotheses', [...CLASSES, ...IDS.slice(0, 61).map((_, i) => `breed${60 - i}`)].join());
+  await open(page, '--show', 'images', '-o', 'pets.csv', '--hypotheses', [...CLASSES, 'card_arrival', 'declined_card_payment', ...IDS.slice(0, 59).map((_, i) => `breed${60 - i}`)].join());
   assert.equal(await page.locator('dd img').evaluate((image) => image.naturalWidth), 1);
   await looksRight(page, 'image');
-  await page.keyboard.type('/breed4');
-  await hit(page, 'Enter');
-  assert.deepEqual(read('pets.sample.csv').match(/breed\d+/g), ['breed4']);
+  for (const typed of ['/breed4', 'card_arrival', 'declined card', 'payment declined']) {
+    await page.keyboard.type(typed);
+    await hit(page, 'Enter');
+  }
+  assert.deepEqual(read('pets.sample.csv').match(/breed\d+|\w*card\w+/g), ['breed4', 'card_arrival', 'declined_card_payment', 'declined_card_payment']);
   await page.setViewportSize(DESKTOP);
+});
+
+pageTest('a key that bounces answers one case, and so does a name among few classes', async (page) => {
+  await open(page, '-o', 'bounce.csv');
+  await page.evaluate(async () => {
+    const press = () => document.body.dispatchEvent(new KeyboardEvent('keydown', { key: '1', bubbles: true }));
+    await new Promise((done) => { setTimeout(() => done(press()), 60); press(); });
+  });
+  await settled(page);
+  await see(page, '#count', '39 left');
+  await page.keyboard.type('fox');
+  await hit(page, 'Enter');
+  await see(page, '#count', '38 left');
+  await see(page, '[data-key=Backspace] .chip', 'fox');
+});
+
+pageTest('two tabs finish one table across a kill, and a verdict is corrected', async (page) => {
+  const words = ['--show', 'texts.csv', '-o', 'shared.csv', '--name', '<u>May'];
+  const other = await page.context().browser().newPage();
+  const confirmed = [];
+  const enter = async (server, tab = other) => { await tab.goto(server.url); await settled(tab); };
+  const work = async (most) => confirmed.push(...(await Promise.all([page, other].map((tab) => answerCases(tab, truthOf, most)))).flat());
+  let server = await open(page, ...words);
+  const third = await page.context().browser().newPage();
+  await enter(server, third);
+  const givenBack = await shownSubject(third);
+  await third.close({ runBeforeUnload: true });
+  await see(page, '#count', /40$/);
+  await enter(server);
+  assert.equal(await shownSubject(other), givenBack);
+  await work(8);
+  await server.stop('SIGKILL');
+  await enter(server = await open(page, ...words));
+  await work();
+  await see(page, 'h1', 'All 40 cases are answered');
+  await hit(page, 'Enter');
+  await enter(server);
+  await Promise.all([hit(page, 'Enter'), hit(other, 'Enter')]);
+  await work(2);
+  await server.stop('SIGKILL');
+  await enter(server = await open(page, ...words));
+  await Promise.all([hit(page, 'Enter'), hit(other, 'Enter')]);
+  await work();
+  await other.close();
+  await page.frameLocator('#report').getByText('All 80 cases have a label').waitFor();
+
+  const rows = () => read('shared.csv').trim().split('\n').slice(1).map((line) => line.replace("'", '').split(','));
+  const [verdict] = rows().find(([, status]) => status === 'decided');
+  await settled(page);
+  await hit(page, '/');
+  await page.keyboard.type(`${verdict} text`);
+  await hit(page, 'Enter');
+  assert.equal(await count(page, 'body :is(i, u), main img'), 0);
+  await looksRight(page, 'search', '#found');
+  await page.locator('#found button', { has: page.getByText(verdict, { exact: true }) }).click();
+  await settled(page);
+  await hit(page, '?');
+  await see(page, 'h1', 'reviewed no class');
+  await server.stop('SIGTERM');
+  const byPerson = rows().filter(([, status]) => status !== 'decided').map(([id, , label]) => [id, label]);
+  assert.deepEqual(byPerson.sort(), [...confirmed.map((id) => [id, truthOf(id)]), [verdict, '']].sort());
 });
 
 pageTest('a long text says that there is more, until the keyboard has scrolled to its end', async (page) => {

@@ -155,7 +155,7 @@ class Checks(Files):
         self.refuses(f"spot-check a b c {CHECK}", "truth:1: .*the answers tell them apart")
         self.call("spot-check a b c --draw 60 --seed 1 -o sample")
         head, *rows = csv.reader((self.folder / "sample").read_text().splitlines())
-        self.write("sample", [head, *((s, self.truth[s], stamp) for s, _, stamp in rows)])
+        self.write("sample", [head, *((s, self.truth[s], *own) for s, _, *own in rows)])
         self.refuses("spot-check a b c --sample sample", "the answers tell them apart")
 
     def test_the_odd_file_is_named(self) -> None:
@@ -342,10 +342,9 @@ class Containers(Files):
             self.assertNotIn("#", self.call("combine a").stdout)
 
     def test_a_sample_comes_back_as_a_workbook(self) -> None:
-        self.assertIn("holds CSV", self.call("spot-check a b c --draw 60 -o sample.xlsx").stderr)
         self.call("spot-check a b c --draw 60 -o sample")
         head, *rows = csv.reader((self.folder / "sample").read_text().splitlines())
-        self.write("sample", [head, *((s, self.truth[s], stamp) for s, _, stamp in rows)], "xlsx")
+        self.write("sample", [head, *((s, self.truth[s], *own) for s, _, *own in rows)], "xlsx")
         self.assertEqual(self.outcomes("spot-check a b c --sample sample"), self.truth)
 
     def test_bad_workbooks_are_refused_by_name(self) -> None:

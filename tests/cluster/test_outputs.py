@@ -236,7 +236,7 @@ class Outputs(unittest.TestCase):
                 obey(f"spot-check {write('t.csv', header, row)} --draw 100 --seed 1 -o {header}.csv")
                 head, *rows = csv.reader(Path(f"{header}.csv").read_text("utf-8-sig").splitlines())
                 meant = {c.id: str(int(c.p > 0.5)) for c in KNOWN}
-                filled = [head, *([name, meant[name], stamp] for name, _, stamp in rows)]
+                filled = [head, *([name, meant[name], *own] for name, _, *own in rows)]
                 Path("filled.csv").write_text("".join(",".join(cells) + "\n" for cells in filled))
                 table = csv.DictReader(obey(f"spot-check t.csv --sample filled.csv {CALIBRATED}").splitlines())
                 got = {(one["subject"], one["outcome"]) for one in table if one["outcome"]}

@@ -68,7 +68,7 @@ class Batch(unittest.TestCase):
 
     def filled(self, size: int = 120) -> Rows:
         self.call(f"--draw {size} --seed {self.chance.getrandbits(32)} -o empty.csv")
-        head, *rows = self.read("empty.csv")
+        head, *rows = (row[:3] for row in self.read("empty.csv"))  # as 0.8.0 wrote it, without the terms
         return [head, *([cell, self.truth[cell.removeprefix("'")], stamp] for cell, _, stamp in rows)]
 
     def table(self, line: str) -> Rows:

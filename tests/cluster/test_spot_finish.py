@@ -7,6 +7,7 @@ import unittest
 from test_spot_check import ODD, PETS, Batch
 
 TEXTS = ["=HYPERLINK(1)", '<script>"a"</script>', "one\nsubject,truth,draw,draw\ntwo", "# a; b", "Total", "Zoë"]
+OWN = ["subject", "truth", "draw", "terms"]
 
 
 class Finishing(Batch):
@@ -17,7 +18,8 @@ class Finishing(Batch):
 
     def fill(self, name: str) -> list[list[str]]:
         head, *rows = self.read(name)
-        rows = [[*shown, cell, self.truth[cell.removeprefix("'")], stamp] for *shown, cell, _, stamp in rows]
+        for row in rows:
+            row[head.index("truth")] = self.truth[row[head.index("subject")].removeprefix("'")]
         self.write(name, [head, *rows])
         return rows
 
@@ -90,7 +92,7 @@ class Finishing(Batch):
         (self.folder / "wide.jsonl").write_text("\n".join(lines))
         for name in "wide.csv", "wide.jsonl":
             self.call(f"--draw 50 --show {name} -o s.csv")
-            self.assertEqual(self.read("s.csv")[0], ["subject_shown", "answer", "amount", "subject", "truth", "draw"])
+            self.assertEqual(self.read("s.csv")[0], ["subject_shown", "answer", "amount", *OWN])
         for table, cause in [
             ([head, *rows[1:]], 'lacks 1 of the 300 cases: "case0"'),
             ([head, *rows, [*rows[0][:2], "other", *rows[0][3:]]], '"case0" twice'),
@@ -115,6 +117,98 @@ class Finishing(Batch):
             self.assertEqual(self.report(f"--draw auto {more} -o s.csv")["drawn"], size)
         self.refuses("--draw auto --by-class", "give --base-rates", 2)
         self.refuses(f"--draw auto {by_class}0.001", "at least 40000")
+
+    def test_the_advised_size_reaches_its_odds(self) -> None:
+        for cases in 300, 885, 1000:
+            self.lay_out(1, [f"case{i}" for i in range(cases)])
+            report = self.report("--draw auto --confidence 95 --one-in 100 -o s.csv")
+            self.assertGreaterEqual(report["reach"]["with_confidence"], 100)
+
+    def test_a_sample_remembers_its_terms(self) -> None:
+        for options, terms in {
+            "--one-in 10": "1 in 10",
+            "--one-in 5 --confidence 80": "1 in 5 with 80 % confidence",
+            "--one-in 4 --by-class": "1 in 4 by class",
+        }.items():
+            self.call(f"--draw 120 {options} -o s.csv")
+            self.assertEqual({row[-1] for row in self.read("s.csv")}, {"terms", terms})
+            self.assertNotIn("was drawn for", self.call(f"--sample s.csv --answers truth.csv {options}"))
+            said = self.call("--sample s.csv --answers truth.csv --report r.html")
+            self.assertRegex(
+                said, f"warning: s.csv was drawn for {terms}, but is now decided at 1 in 20. .* {options}\\."
+            )
+            self.assertIn(f"drawn for {terms}", (self.folder / "r.html").read_text())
+        head, *rows = self.filled()
+        self.write("old.csv", [["terms", *head], *(["net 30", *row] for row in rows)])
+        self.assertNotIn("was drawn for", self.call("--sample old.csv --one-in 5"))
+
+    def test_several_sheets_are_joined_and_their_contradictions_named(self) -> None:
+        self.lay_out(4, list(self.truth), skill=0.1)
+        line = "--draw 100 --answers truth.csv --seed 1"
+        self.call(f"{line} --to-review rest.csv")
+        rows, head = self.fill("rest.csv"), self.read("rest.csv")[0]
+        rows[-1][1] = "(no class)"
+        self.write("ann.csv", [head, *rows[:20]])
+        self.write("bob.csv", [["id", "truth"], *(row[:2] for row in rows[15:])])
+        report = self.report(f"{line} --reviewed ann.csv --reviewed bob.csv -o out.csv")
+        self.assertEqual((report["reviewed"], report["undecided"], report["table"]["no_class"]), (len(rows), 0, 1))
+        self.assertIn([rows[-1][0], "reviewed", "", "0", "4"], self.read("out.csv"))
+        self.write("eve.csv", [head, *([s, PETS[PETS.index(it) - 1], stamp] for s, it, stamp in rows[:3])])
+        said = self.call(f"{line} --reviewed ann.csv --reviewed bob.csv --reviewed eve.csv", 1)
+        for subject, truth, _ in rows[:3]:
+            self.assertIn(f'"{subject}" is "{truth}" in ann.csv, but "{PETS[PETS.index(truth) - 1]}" in eve.csv', said)
+        self.assertIn(
+            "among the files to read", self.call(f"{line} --reviewed ann.csv --reviewed bob.csv -o ann.csv", 2)
+        )
+        self.refuses(line + " --reviewed ann.csv" * 33, "at most 32", 2)
+
+    def test_labels_that_were_typed_into_the_table_are_not_replaced(self) -> None:
+        self.lay_out(4, [*ODD, *self.truth], skill=0.3)
+        line = "--draw 100 --answers truth.csv --seed 1"
+        self.call(f"{line} -o plain.csv")
+        head, *rows = self.read("plain.csv")
+        self.chance.shuffle(rows)
+        for status in "undecided", "decided":
+            row = next(it for it in rows if it[1] == status)
+            typed = [row[0], status, "dog" if row[2] == "cat" else "cat", *row[3:]]
+            self.write("out.csv", table := [head, *(typed if it is row else it for it in rows)], separator=";")
+            before = (self.folder / "out.csv").read_bytes()
+            self.assertIn(f'the first is "{typed[2]}" for "{row[0]}"', self.call(f"{line} -o out.csv", 1))
+            self.assertEqual((self.folder / "out.csv").read_bytes(), before)
+            self.assertEqual(self.report(f"{line} --reviewed out.csv -o next.csv")["reviewed"], 1)
+            self.assertIn([row[0], "reviewed", typed[2], "0", row[4]], self.read("next.csv"))
+            self.write("out.csv", table)
+            if status == "undecided":
+                for other in "--draw 100 -o", "--draw 90 --answers truth.csv -o", f"{line} --to-review":
+                    self.assertIn("typed in", self.call(f"{other} out.csv", 1))
+        for more in "", "--one-in 5", "--one-in 40", "--confidence 60", "--reviewed truth.csv", "":
+            self.call(f"{line} {more} -o plain.csv")
+
+    def test_no_output_is_csv_under_a_workbooks_name(self) -> None:
+        for option in "-o", "--to-review", "--report", "--web -o":
+            self.assertIn("no workbook", self.call(f"--draw 50 --answers truth.csv {option} out.XLSX", 2))
+        self.assertEqual(list(self.folder.glob("out*")), [])
+
+    def test_the_report_counts_the_reviews(self) -> None:
+        truth = ["rare" if i % 30 == 0 else "usual" for i in range(3000)]
+        self.write("truth.csv", [["id", "truth"], *enumerate(truth)])
+        self.files = [self.write("m.csv", [["id", "prediction"], *enumerate(["usual"] * 3000)])]
+        line = "--draw 1000 --seed 1 --hypotheses rare,usual --answers truth.csv --report r.html --name '<i>May'"
+        before = self.report(line)["figures"]["table"]
+        self.write("found.csv", [["id", "truth"], *((i, it) for i, it in enumerate(truth) if it == "rare")])
+        after = self.report(f"{line} --reviewed found.csv")["figures"]
+        self.assertEqual(after["table"]["wrong_at_most"], before["wrong_at_most"])
+        self.assertEqual((after["warnings"], after["table"]["classes"][0]["by_person"]), ([], 100))
+        self.assertGreater(after["table"]["classes"][0]["recall_at_least"], 2 * before["classes"][0]["recall_at_least"])
+        self.assertGreaterEqual(after["classes"][0]["share"]["low"], 0.0333)
+        self.assertRegex((self.folder / "r.html").read_text(), r"&lt;i&gt;May</bdi></b> &middot; \d{4}-\d\d-\d\d ")
+        whole = self.report(f"{line} --reviewed truth.csv")["figures"]["table"]
+        self.assertEqual((whole["wrong_at_most"], whole["finished_accuracy_at_least"]), (0, 1))
+        self.assertEqual([it["recall_at_least"] for it in whole["classes"]], [1, 1])
+        self.write("other.csv", [["id", "truth"], *((i, "rare") for i in range(600))])
+        refuted = self.report(f"{line} --reviewed other.csv")
+        self.assertEqual(refuted["table"]["wrong_at_most"], refuted["decided"])
+        self.assertIn("but the sample allowed only", refuted["figures"]["warnings"][0])
 
     def test_the_draw_says_what_can_be_decided(self) -> None:
         self.assertNotIn("warning", self.call("--draw auto -o s.csv"))

@@ -11,7 +11,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from blocklists import CREDIMUS
-from test_spot_check import Batch
+from test_spot_check import PETS, Batch
 
 GIF = b"GIF89a" + bytes(20)
 
@@ -22,13 +22,16 @@ class Page:
     def __init__(self, test: unittest.TestCase, folder: Path, words: list[str]) -> None:
         command = [Path(CREDIMUS).resolve(), "spot-check", "--web", *words]
         # As in Python, SIGXFSZ stays ignored, so a limit on the size of files acts like a full disk.
-        self.process = test.enterContext(subprocess.Popen(
-            command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, restore_signals=False))
+        self.process = test.enterContext(
+            subprocess.Popen(
+                command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, restore_signals=False
+            )
+        )
         test.addCleanup(self.process.kill)
-        said = ""
+        self.said = ""
         while not (line := self.process.stdout.readline()).startswith("  http://"):
-            said += line
-            test.assertTrue(line, said)
+            self.said += line
+            test.assertTrue(line, self.said)
         self.url = urlsplit(line.strip())
 
     def request(self, path: str, body: str | None = None, **headers: str) -> tuple[int, bytes]:
@@ -65,7 +68,7 @@ class Serving(Batch):
         return Page(self, self.folder, [*self.files, "-o", "out.csv", *line.split()])
 
     def answers(self) -> dict[str, str]:
-        return {subject: truth for subject, truth, _ in self.read("out.sample.csv")[1:] if truth}
+        return {subject: truth for subject, truth, *_ in self.read("out.sample.csv")[1:] if truth}
 
     def test_only_its_own_page_is_answered(self) -> None:
         page = self.open()
@@ -93,6 +96,15 @@ class Serving(Batch):
         page = self.open("--draw 40 --show shown/all.csv")
         found = {cell["text"]: page.request(cell["image"])[0] for cell in page.call("view")["case"]["cells"]}
         self.assertEqual(found, dict.fromkeys(good, 200) | dict.fromkeys(bad, 404))
+        self.assertIn(f'can\'t show: {len(bad) * len(self.truth)}, namely "{bad[0]}"', page.said)
+
+    def test_images_that_no_browser_shows_are_named_first(self) -> None:
+        (self.folder / "a.gif").write_bytes(GIF)
+        odd = {"case7": "scan.TIFF", "case8": "gone.png"}
+        self.write("all.csv", [["id", "image"], *([it, odd.get(it, "a.gif")] for it in self.truth)])
+        page = self.open("--draw 40 --show all.csv")
+        for said in page.said, page.call("view")["missing_images"]:
+            self.assertRegex(said, 'show: 2, namely "scan.TIFF", "gone.png"\\.')
 
     def test_two_tabs_and_other_programs_undo_no_answer(self) -> None:
         page = self.open()
@@ -117,6 +129,63 @@ class Serving(Batch):
         self.assertEqual(page.answer(page.call("view"), 0)["error"], "")
         self.assertIn("another program has changed out.csv", page.call("write")["error"])
         self.assertEqual((page.stop()[0], self.read("out.csv")), (1, typed))
+
+    def test_labels_that_were_typed_into_the_table_are_taken_over(self) -> None:
+        self.lay_out(4, list(self.truth), skill=0.3)
+        page = self.open(line := f"--sample {self.write('s.csv', self.filled())}")
+        reviewed = page.call("view")
+        page.answer(reviewed, 0)
+        self.assertEqual(page.stop()[0], 0)
+        head, *rows = self.read("out.csv")
+        first = {status: next(it for it in rows if it[1] == status) for status in ("undecided", "decided", "reviewed")}
+        for row in first.values():
+            row[2] = "dog" if row[2] != "dog" else "fox"
+        checked, gap = next(it for it in rows if it[1] == "checked"), [it for it in rows if it[1] == "undecided"][-1]
+        for row, word, cause in (
+            (gap, "dgo", "none of the classes"),
+            (checked, PETS[PETS.index(checked[2]) - 1], "in the sample"),
+        ):
+            self.write("out.csv", typed := [head, *([*it[:2], word, *it[3:]] if it is row else it for it in rows)])
+            self.assertRegex(self.call(f"--web {line} -o out.csv", 1), f'"{word}" was typed in for "{row[0]}".*{cause}')
+            self.assertEqual(self.read("out.csv"), typed)
+        self.write("out.csv", [head, *reversed(rows)])
+        self.write("more.csv", [["id", "truth"], [gap[0], "cat"]])
+        self.open(f"{line} --reviewed more.csv").process.kill()
+        wanted = {row[0]: row[2] for row in first.values()} | {gap[0]: "cat"}
+        self.assertEqual({row[0]: row[1] for row in self.read("out.review.csv")[1:]}, wanted)
+
+    def test_tabs_get_different_cases_and_give_them_back(self) -> None:
+        page = self.open()
+        views = [page.call("view", tab=tab) for tab in (1, 2, 3)]
+        self.assertEqual([it["place"] for it in views], [0, 1, 2])
+        self.assertEqual(page.answer(views[0], 0, tab=1)["place"], 3)
+        self.assertEqual(page.call("view", tab=2, stage="sample", place=2, step=1)["place"], 4)
+        page.call("leave", tab=3)
+        self.assertEqual([page.call("view", tab=tab)["place"] for tab in (4, 5)], [1, 2])
+        self.assertTrue(page.call("view", tab=6, stage="sample", place=2)["case"]["taken"])
+
+    def test_a_verdict_is_looked_up_and_corrected_only_once_the_sample_is_closed(self) -> None:
+        self.write("texts.csv", [["id", "text"], *([it, f"About {it}, Zoë says <b>no</b>."] for it in self.truth)])
+        page = self.open("--draw 40 --show texts.csv")
+        self.assertNotIn("found", page.call("find", words="case1"))
+        self.assertEqual(page.call("view", stage="sample", place=50)["place"], 0)
+        page.answer_all(self.truth)
+        page.call("close")
+        found = page.call("find", words="case1")["found"]
+        self.assertEqual((found["cases"][0]["subject"], len(found["cases"]), found["more"]), ("case1", 50, True))
+        self.assertEqual(
+            [it["subject"] for it in page.call("find", words="SAYS case299, zoë")["found"]["cases"]], ["case299"]
+        )
+        for status, error in ("checked", "the sample is closed"), ("decided", ""):
+            row = next(it for it in self.read("out.csv") if it[1] == status)
+            view = page.call(
+                "view", stage="review", place=page.call("find", words=row[0])["found"]["cases"][0]["place"]
+            )
+            self.assertEqual(view["classes"][view["case"]["origin"]["label"]], row[2])
+            self.assertEqual(page.answer(view, -2)["error"].partition(",")[0], error)
+        self.assertEqual(self.read("out.review.csv")[1][:2], [row[0], "(no class)"])
+        page.stop()
+        self.assertIn("1 reviewed", self.open("--draw 40").stop()[1])
 
     def test_a_full_disk_confirms_nothing_and_shows_no_result(self) -> None:
         page = self.open()

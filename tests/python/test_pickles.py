@@ -102,12 +102,12 @@ class Stored(unittest.TestCase):
     def test_a_sample_comes_back_as_a_workbook(self) -> None:
         check, sample, truth = TODAY["check"], TODAY["sample"], TODAY["truth"]
         path = Path(self.enterContext(tempfile.TemporaryDirectory()), "sample.xlsx")
-        with self.assertWarnsRegex(UserWarning, "holds CSV"):
-            sample.save(path)
+        self.assertRaisesRegex(ValueError, "no workbook", sample.save, path)
+        self.assertFalse(path.exists())
         rows = [["subject", "truth", "draw"], *([i, truth[i], sample.draw] for i in sample.cases)]
         path.write_bytes(workbook(rows))
         self.assertEqual(list(check.decide(path, one_in=10)), list(TODAY["table"]))
-        self.assertRaises(FileExistsError, sample.save, path)
+        self.assertRaises(FileExistsError, sample.save, shutil.copy(path, path.with_suffix(".csv")))
         for data, cause in (
             (workbook(rows, rows), "2 filled sheets"),
             (packed(uncomputed(parts_of([*rows, [1, b"><f>B2</f><v>0</v>"]]))), "B202 that was never computed"),

@@ -6,6 +6,7 @@ REVIEWS may name a folder with four models' predictions for real texts. DRAWS se
 import json
 import os
 import pickle
+import re
 import subprocess
 import tempfile
 import unittest
@@ -61,6 +62,27 @@ class Finishing(unittest.TestCase):
             self.check.decide(sample, sheet, reviewed={1: "fox"})
         with self.assertRaisesRegex(ValueError, f"lacks the subjects '{sample.subjects[0]}'"):
             sample.to_frame(self.texts.drop(sample.subjects[0]))
+
+    def test_several_people_review_and_a_sample_remembers_its_terms(self) -> None:
+        sample = self.check.draw(one_in=10)
+        sample.save(path := self.folder / "sample.csv")
+        for source in pickle.loads(pickle.dumps(sample)), path:
+            with self.assertWarnsRegex(UserWarning, "drawn for 1 in 10, and decided at 1 in 20"):
+                table = self.check.decide(source, self.truth)
+        self.assertNotIn("drawn for", self.check.decide(sample, self.truth, one_in=10)._repr_html_())
+        odd, *rest = table.to_review().subjects
+        sheets = [self.truth[rest[::2]], self.truth[rest[1::2]].to_dict(), {odd: "(no class)"}]
+        table = self.check.decide(sample, self.truth, reviewed=sheets)
+        self.assertEqual((table.undecided, table.figures.table.no_class, table.figures.labelled), (0, 1, 899))
+        self.assertEqual(table.to_frame().loc[odd].fillna("").tolist()[:2], ["reviewed", ""])
+        self.assertEqual(
+            table.figures.to_frame()["labels"].to_dict(), table.to_frame()["outcome"].value_counts().to_dict()
+        )
+        self.assertEqual(
+            list(table.figures.to_frame("members")), ["weight", "votes", "accuracy", "accuracy_low", "accuracy_high"]
+        )
+        with self.assertRaisesRegex(ValueError, f"two different answers for '{odd}'"):
+            self.check.decide(sample, self.truth, reviewed=[*sheets, {odd: "fox"}])
 
     def test_outcomes_have_the_type_of_the_models_classes(self) -> None:
         codes = self.truth.map(CLASSES.index)
@@ -129,12 +151,12 @@ class Finishing(unittest.TestCase):
         check = SpotCheck(self.votes, self.command("--draw auto --seed 1 -o sample.csv")["classes"])
         sample = self.fill("sample.csv", check.draw(seed=1))
         self.command("--sample our-sample.csv --to-review rest.csv")
-        table = check.decide(sample, reviewed=self.fill("rest.csv", check.decide(sample).to_review()))
-        said = self.command("--sample our-sample.csv --reviewed our-rest.csv --report report.html")
+        table = check.decide(sample, reviewed=self.fill("rest.csv", check.decide(sample).to_review()), name="May")
+        said = self.command("--sample our-sample.csv --reviewed our-rest.csv --report report.html --name May")
         self.assertEqual(said["figures"], msgspec.to_builtins(table.figures))
         table.save_report(self.folder / "our.html")
         reports = [(self.folder / it).read_text().split("How the input")[0] for it in ("our.html", "report.html")]
-        self.assertEqual(*reports)
+        self.assertEqual(*(re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d UTC", "", it, count=1) for it in reports))
         self.assertRaises(FileExistsError, table.save_report, sample)
 
     def test_the_draw_warns_and_refuses_before_anybody_answers(self) -> None:

@@ -33,6 +33,10 @@ enum status spot_load_sample(struct spot_job *job) {
     const enum status status = sample_read(job->sample.text, job->sample.bytes,
                                            is_of_group ? SAMPLE_OF_GROUP : SAMPLE_OF_FILES, &job->sheet, &blame);
     if (status != STATUS_OK) return input_refuse(importer, job->sample.name, status, &blame, "");
+    if (typed.size > 0 && typed.size != job->sheet.count)
+        importer_note(importer,
+                      "warning: %s has %u cases, and a sample can't grow or shrink, so --draw %u is passed over",
+                      job->sample.name, job->sheet.count, typed.size);
     if (job->is_resumed) {
         TRY(spot_adopt_sheet(job, &job->sheet, place));
         importer_note(
@@ -87,8 +91,9 @@ enum status spot_load_answers(struct spot_job *job) {
     const enum status status = spot_take_file(job, &cases, &answers, &job->checked);
     input_free(&answers);
     TRY(status);
-    if (!spot_is_same_file(place, job->run.invocation->values[SPOT_REVIEWED]))
-        job->passed_over = job->checked.passed_over;
+    job->passed_over = job->checked.passed_over;
+    for (uint32_t i = 0; spot_reviewed_file(job->run.invocation, i) != NULL; i++)
+        if (spot_is_same_file(place, spot_reviewed_file(job->run.invocation, i))) job->passed_over = 0;
     if (job->passed_over > 0 && !importer->is_json)
         importer_note(
             importer,

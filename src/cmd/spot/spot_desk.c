@@ -1,4 +1,5 @@
-/* What the checker's page (web/checker.js) may see and do: first the sample, then the result, then the undecided cases.
+/* What the checker's page (web/checker.js) may see and do: first the sample, then the result, then the undecided cases and any
+ * verdict that is looked up.
  *
  * Invariants: an answer counts only once it is on disk. Nothing of the votes leaves before the sample's closing is on disk, and after
  * that the sample never changes, since answers that lean towards the result would void the bound. */
@@ -7,25 +8,49 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "cmd/client/client.h"
+#include "cmd/spot/spot_claims.h"
 #include "cmd/spot/spot_job.h"
 #include "conformal/lottery.h"
 #include "import/jury/known.h"
 #include "text/scan.h"
 
 /* An answer is a class, or one of these. */
-enum { DESK_BLANK = CREDIMUS_NO_ANSWER, DESK_NO_CLASS = -2 };
-enum { DESK_NEARBY = 11, DESK_EXCERPT_BYTES = 120 };
+enum { DESK_BLANK = CREDIMUS_NO_ANSWER, DESK_NO_CLASS = CREDIMUS_SPOT_NO_CLASS };
+enum { DESK_NEARBY = 11, DESK_FOUND_MAX = 50, DESK_EXCERPT_BYTES = 120 };
+/* Of a larger table, only the images of the pile are tried. */
+enum { DESK_PROBED_ROWS_MAX = 100000 };
 
-/* Its pile is the sample until there is a result, and then the undecided cases. */
+/* Its pile is the sample until there is a result, and then the undecided cases. A place below `count` is in the pile, and `count` is none.
+ * The places above that are the table's rows, for cases that are looked up. */
 struct spot_desk {
     struct spot_job *job;
     uint32_t *undecided; /* NULL without a result */
     uint32_t count;      /* of the pile */
-    bool is_closed, is_written, has_ended;
+    bool is_closed, is_written, has_ended, has_tried_images;
+    struct spot_claims claims;
+    uint64_t tab;           /* that has called */
+    json_t *missing_images; /* a sentence, or NULL */
 };
 
 static uint32_t desk_row(const struct spot_desk *desk, uint32_t place) {
+    if (place > desk->count) return place - desk->count - 1;
     return (desk->undecided != NULL ? desk->undecided : desk->job->draw->sample)[place];
+}
+
+static bool desk_has_place(const struct spot_desk *desk, int64_t place) {
+    const int64_t row = place - desk->count - 1;
+    if (row < 0) return place >= 0 && place < desk->count;
+    return desk->undecided != NULL && row < (int64_t)desk->job->votes.rows && spot_is_case(desk->job, (size_t)row) &&
+           !spot_is_undecided(desk->job, (size_t)row);
+}
+
+static uint32_t desk_place_of(const struct spot_desk *desk, uint32_t row) {
+    uint32_t low = 0;
+    if (!spot_is_undecided(desk->job, row)) return desk->count + 1 + row;
+    for (uint32_t left = desk->count; left > 1; left -= left / 2)
+        if (desk->undecided[low + left / 2] <= row) low += left / 2;
+    return low;
 }
 
 static struct slice desk_subject(const struct spot_desk *desk, uint32_t place) {
@@ -35,20 +60,23 @@ static struct slice desk_subject(const struct spot_desk *desk, uint32_t place) {
 static const char *desk_stage(const struct spot_desk *desk) { return desk->undecided != NULL ? "review" : "sample"; }
 
 static bool desk_needs_classes(const struct spot_desk *desk) {
-    return desk->undecided != NULL || desk->job->terms.is_by_class;
+    return desk->undecided == NULL && desk->job->terms.is_by_class;
 }
 
 static int desk_answer_at(const struct spot_desk *desk, uint32_t place) {
     const struct spot_job *job = desk->job;
-    if (desk->undecided != NULL) return job->reviews[desk->undecided[place]];
+    if (desk->undecided != NULL) return job->reviews[desk_row(desk, place)];
     return job->checked.strangers[place] != NULL && !desk_needs_classes(desk) ? DESK_NO_CLASS
                                                                               : job->checked.truths[place];
 }
 
-/* The first blank from there on, going round; `count` if there is none. */
+/* The first blank from there on that no other tab has, going round; `count` if there is none. */
 static uint32_t desk_find_blank(const struct spot_desk *desk, uint32_t from) {
-    for (uint32_t i = 0; i < desk->count; i++)
-        if (desk_answer_at(desk, (from + i) % desk->count) == DESK_BLANK) return (from + i) % desk->count;
+    for (uint32_t i = 0; i < desk->count; i++) {
+        const uint32_t place = (from + i) % desk->count;
+        if (desk_answer_at(desk, place) == DESK_BLANK && !spot_claims_is_taken(&desk->claims, desk->tab, place))
+            return place;
+    }
     return desk->count;
 }
 
@@ -59,6 +87,14 @@ static uint32_t desk_count_answers(const struct spot_desk *desk) {
 }
 
 /* What the page sees. */
+
+/* What the table has for a case outside the pile, before any review. */
+static json_t *desk_show_origin(const struct spot_desk *desk, uint32_t place) {
+    if (place < desk->count) return NULL;
+    const uint32_t row = desk_row(desk, place);
+    return json_pack("{s:b, s:i}", "checked", desk->job->fates[row] == CREDIMUS_SPOT_CHECKED, "label",
+                     (int)desk->job->verdicts.answers[row]);
+}
 
 static json_t *desk_show_case(const struct spot_desk *desk, uint32_t place) {
     const struct spot_job *job = desk->job;
@@ -71,9 +107,11 @@ static json_t *desk_show_case(const struct spot_desk *desk, uint32_t place) {
                              exhibits_is_image(text) ? json_sprintf("image/%s/%u/%u", desk_stage(desk), place, column)
                                                      : NULL)));
     }
-    return json_pack("{s:s%, s:o*, s:i, s:o}", "subject", (const char *)subject.data, subject.bytes, "number",
+    return json_pack("{s:s%, s:o*, s:i, s:o, s:o*, s:b}", "subject", (const char *)subject.data, subject.bytes,
+                     "number",
                      job->numbers != NULL ? json_integer((json_int_t)job->numbers[desk_row(desk, place)]) : NULL,
-                     "answer", desk_answer_at(desk, place), "cells", cells);
+                     "answer", desk_answer_at(desk, place), "cells", cells, "origin", desk_show_origin(desk, place),
+                     "taken", spot_claims_is_taken(&desk->claims, desk->tab, place));
 }
 
 /* The start of its longest text, or else its subject. */
@@ -89,32 +127,50 @@ static struct slice desk_excerpt(const struct spot_desk *desk, uint32_t place) {
     return longest;
 }
 
+static json_t *desk_list_case(const struct spot_desk *desk, uint32_t place) {
+    const struct slice text = desk_excerpt(desk, place), subject = desk_subject(desk, place);
+    return json_pack("{s:i, s:s%, s:s%, s:i, s:o*}", "place", (int)place, "subject", (const char *)subject.data,
+                     subject.bytes, "text", (const char *)text.data, text.bytes, "answer",
+                     desk_answer_at(desk, place), "origin", desk_show_origin(desk, place));
+}
+
 static json_t *desk_list_nearby(const struct spot_desk *desk, uint32_t place) {
     const uint32_t end = (uint32_t)num_min_size(desk->count, place + 3 > DESK_NEARBY ? place + 3 : DESK_NEARBY);
     json_t *nearby = json_array();
-    for (uint32_t at = end > DESK_NEARBY ? end - DESK_NEARBY : 0; at < end; at++) {
-        const struct slice text = desk_excerpt(desk, at);
-        MUST(json_array_append_new(nearby,
-                                   json_pack("{s:i, s:s%, s:i}", "place", (int)at, "text", (const char *)text.data,
-                                             text.bytes, "answer", desk_answer_at(desk, at))));
-    }
+    for (uint32_t at = end > DESK_NEARBY ? end - DESK_NEARBY : 0; at < end; at++)
+        MUST(json_array_append_new(nearby, desk_list_case(desk, at)));
     return nearby;
 }
 
-static void desk_reply(const struct spot_desk *desk, uint32_t place) {
-    const struct spot_job *job = desk->job;
+/* NULL until there is a result. */
+static json_t *desk_list_found(const struct spot_desk *desk, const char *words) {
+    uint32_t rows[DESK_FOUND_MAX + 1];
+    if (desk->undecided == NULL || words == NULL) return NULL;
+    const uint32_t count = spot_look_up(desk->job, words, DESK_FOUND_MAX + 1, rows);
+    json_t *cases = json_array();
+    for (uint32_t i = 0; i < count && i < DESK_FOUND_MAX; i++)
+        MUST(json_array_append_new(cases, desk_list_case(desk, desk_place_of(desk, rows[i]))));
+    return json_pack("{s:o, s:b}", "cases", cases, "more", count > DESK_FOUND_MAX);
+}
+
+/* `more` has the fields that only this call gets; it takes the reference. */
+static void desk_reply(const struct spot_desk *desk, uint32_t place, json_t *more) {
+    struct spot_job *job = desk->job;
     const char *const *paths = job->paths.of;
-    json_t *view = json_pack(
-        "{s:s, s:O, s:i, s:i, s:i, s:o?, s:o, s:b, s:b, s:b, s:b, s:o}", "stage", desk_stage(desk), "classes",
-        job->predictions.hypotheses, "count", (int)desk->count, "answered", (int)desk_count_answers(desk), "place",
-        (int)place, "case", place < desk->count ? desk_show_case(desk, place) : NULL, "nearby",
-        desk_list_nearby(desk, place), "needs_classes", desk_needs_classes(desk), "for_group", job->numbers != NULL,
-        "written", desk->is_written, "ended", desk->has_ended, "error", command_json_text(job->why));
+    json_t *view =
+        json_pack("{s:s, s:O, s:i, s:i, s:i, s:o?, s:o, s:b, s:b, s:b, s:o}", "stage", desk_stage(desk), "classes",
+                  job->predictions.hypotheses, "count", (int)desk->count, "answered", (int)desk_count_answers(desk),
+                  "place", (int)place, "case", place != desk->count ? desk_show_case(desk, place) : NULL, "nearby",
+                  desk_list_nearby(desk, place), "needs_classes", desk_needs_classes(desk), "for_group",
+                  job->numbers != NULL, "written", desk->is_written, "error", command_json_text(job->why));
     MUST(json_object_update_new(
         view,
-        json_pack("{s:o, s:o, s:o?}", "table", command_json_text(paths[SPOT_FILE_OUTPUT]), "sheet",
+        json_pack("{s:o, s:o, s:o?, s:o, s:i, s:O?}", "table", command_json_text(paths[SPOT_FILE_OUTPUT]), "sheet",
                   command_json_text(paths[desk->undecided != NULL ? SPOT_FILE_REVIEW : SPOT_FILE_SAMPLE]), "report",
-                  paths[SPOT_FILE_REPORT] != NULL ? command_json_text(paths[SPOT_FILE_REPORT]) : NULL)));
+                  paths[SPOT_FILE_REPORT] != NULL ? command_json_text(paths[SPOT_FILE_REPORT]) : NULL, "name",
+                  command_json_text(spot_name_batch(job)), "others",
+                  (int)spot_claims_count_others(&desk->claims, desk->tab), "missing_images", desk->missing_images)));
+    MUST(json_object_update_new(view, more));
     char *text = json_dumps(view, JSON_COMPACT);
     spot_parent_reply(SPOT_REPLY_JSON, slice_of_text(text));
     free(text);
@@ -125,8 +181,8 @@ static void desk_reply(const struct spot_desk *desk, uint32_t place) {
 static void desk_reply_image(const struct spot_desk *desk, char *path) {
     uint64_t place, column;
     if (strcmp(strsep(&path, "/"), desk_stage(desk)) != 0 || path == NULL) return;
-    if (options_number(strsep(&path, "/"), 0, UINT32_MAX, &place) != STATUS_OK || place >= desk->count ||
-        path == NULL)
+    if (options_number(strsep(&path, "/"), 0, UINT32_MAX, &place) != STATUS_OK ||
+        !desk_has_place(desk, (int64_t)place) || path == NULL)
         return;
     if (options_number(path, 0, EXHIBITS_COLUMNS_MAX, &column) != STATUS_OK) return;
     const char *cell = exhibits_cell(&desk->job->exhibits, desk_subject(desk, (uint32_t)place), (uint32_t)column);
@@ -144,9 +200,9 @@ static bool desk_save_answer(struct spot_desk *desk, uint32_t place, int answer)
     struct spot_job *job = desk->job;
     const bool is_review = desk->undecided != NULL;
     char *none = NULL, **word = is_review ? &none : &job->checked.strangers[place], *old_word = *word;
-    int8_t *truth = is_review ? &job->reviews[desk->undecided[place]] : &job->checked.truths[place];
+    int8_t *truth = is_review ? &job->reviews[desk_row(desk, place)] : &job->checked.truths[place];
     const int8_t old_truth = *truth;
-    *truth = (int8_t)(answer >= 0 ? answer : CREDIMUS_NO_ANSWER);
+    *truth = (int8_t)(answer >= 0 || is_review ? answer : CREDIMUS_NO_ANSWER);
     *word = answer == DESK_NO_CLASS && !is_review ? strdup(SPOT_NO_CLASS) : NULL;
     if (spot_write(job, is_review ? SPOT_FILE_REVIEW : SPOT_FILE_SAMPLE) != COMMAND_DONE) {
         free(*word);
@@ -168,9 +224,11 @@ static bool desk_take_answer(struct spot_desk *desk, json_t *call, uint32_t plac
         return desk_refuse(desk, "this is no answer");
     if (desk->is_closed && strcmp(stage, "sample") == 0)
         return desk_refuse(desk, "the sample is closed, so its answers can't be changed");
-    if (strcmp(stage, desk_stage(desk)) != 0 || place >= desk->count || reply_whole(call, "place") != place ||
+    if (strcmp(stage, desk_stage(desk)) != 0 || !desk_has_place(desk, place) || reply_whole(call, "place") != place ||
         !slice_equal(desk_subject(desk, place), slice_of_text(subject)))
         return desk_refuse(desk, "it was meant for another case");
+    if (place > desk->count && desk->job->fates[desk_row(desk, place)] == CREDIMUS_SPOT_CHECKED)
+        return desk_refuse(desk, "the sample is closed, so its answers can't be changed");
     if (answer < (desk_needs_classes(desk) ? DESK_BLANK : DESK_NO_CLASS) || answer >= desk->job->votes.classes_count)
         return desk_refuse(desk, "it is none of the classes");
     if (desk_answer_at(desk, place) == answer) return true;
@@ -184,9 +242,28 @@ static void desk_write_results(struct spot_desk *desk) {
         desk->is_written = spot_write_results(desk->job) == COMMAND_DONE;
 }
 
+/* As early as its cases are known: of a group's open check, only the drawn ones are. */
+static void desk_try_images(struct spot_desk *desk) {
+    struct spot_job *job = desk->job;
+    const bool tries_all = job->numbers == NULL && job->votes.rows <= DESK_PROBED_ROWS_MAX;
+    uint32_t count = desk->count, *all = NULL;
+    if (tries_all && desk->has_tried_images) return;
+    if (tries_all) all = spot_list_rows(job, spot_is_case, &count);
+    json_decref(desk->missing_images);
+    desk->missing_images = spot_find_missing_images(job,
+                                                    tries_all                 ? all
+                                                    : desk->undecided != NULL ? desk->undecided
+                                                                              : job->draw->sample,
+                                                    count);
+    desk->has_tried_images = true;
+    free(all);
+}
+
 static enum status desk_decide(struct spot_desk *desk) {
     TRY(spot_decide_table(desk->job));
     desk->undecided = spot_list_rows(desk->job, spot_is_undecided, &desk->count);
+    desk->claims = (struct spot_claims){.now_ms = desk->claims.now_ms};
+    desk_try_images(desk);
     return STATUS_OK;
 }
 
@@ -201,17 +278,37 @@ static bool desk_close(struct spot_desk *desk) {
     return desk_decide(desk) == STATUS_OK || desk_refuse(desk, desk->job->run.importer.error.text);
 }
 
+/* The case that a call names. With a `step`, it passes over those that other tabs have. */
+static uint32_t desk_find_place(const struct spot_desk *desk, const json_t *call) {
+    const json_int_t step = reply_whole(call, "step");
+    json_int_t wanted = reply_whole(call, "place");
+    if (strcmp(reply_text(call, "stage", ""), desk_stage(desk)) != 0 || wanted < 0 || wanted > UINT32_MAX)
+        return desk_find_blank(desk, 0);
+    while ((step == 1 || step == -1) && wanted >= 0 &&
+           spot_claims_is_taken(&desk->claims, desk->tab, (uint32_t)wanted))
+        wanted += step;
+    return desk_has_place(desk, wanted) ? (uint32_t)wanted : desk_find_blank(desk, 0);
+}
+
+/* A tab has a case only while that is on its screen. The command goes on as long as another tab has one. */
 static void desk_act(struct spot_desk *desk, const char *action, json_t *call) {
-    const json_int_t wanted = reply_whole(call, "place");
     desk->job->why[0] = '\0';
+    desk->tab = (uint64_t)reply_whole(call, "tab");
+    desk->claims.now_ms = client_now_ms();
     if (strcmp(action, "close") == 0 ? desk_close(desk) : scan_is(slice_of_text(action), "write end"))
         desk_write_results(desk);
-    desk->has_ended = strcmp(action, "end") == 0 && desk->is_written;
-    const bool has_place =
-        strcmp(reply_text(call, "stage", ""), desk_stage(desk)) == 0 && wanted >= 0 && wanted < desk->count;
-    uint32_t place = has_place ? (uint32_t)wanted : desk_find_blank(desk, 0);
-    if (strcmp(action, "answer") == 0 && desk_take_answer(desk, call, place)) place = desk_find_blank(desk, place);
-    desk_reply(desk, place);
+    const bool ends = strcmp(action, "end") == 0 && desk->is_written;
+    desk->has_ended = ends && spot_claims_count_others(&desk->claims, desk->tab) == 0;
+    uint32_t place = desk_find_place(desk, call);
+    if (strcmp(action, "answer") == 0 && desk_take_answer(desk, call, place) && place < desk->count)
+        place = desk_find_blank(desk, place);
+    if (place < desk->count && scan_is(slice_of_text(action), "view answer"))
+        spot_claims_take(&desk->claims, desk->tab, place);
+    else
+        spot_claims_release(&desk->claims, desk->tab);
+    desk_reply(
+        desk, place,
+        json_pack("{s:b, s:o*}", "ended", ends, "found", desk_list_found(desk, reply_text(call, "words", NULL))));
 }
 
 static void desk_serve(struct spot_desk *desk, char *call) {
@@ -231,18 +328,36 @@ static void desk_serve(struct spot_desk *desk, char *call) {
     }
 }
 
+/* The answers that were given beside the page: in the sheets of --reviewed, and in the table. They go into its own sheet at once. */
+static int desk_take_sheets(struct spot_desk *desk, const char *own_sheet) {
+    struct spot_job *job = desk->job;
+    const bool has_sheets = option_given(job->run.invocation, SPOT_REVIEWED);
+    const char *table = job->paths.of[SPOT_FILE_OUTPUT];
+    size_t taken = 0;
+    if (desk->undecided == NULL && has_sheets)
+        return command_refuse(job->run.invocation, status_name(STATUS_MISSING),
+                              "--reviewed needs a closed sample; leave it out until the page has shown the result");
+    enum status status = spot_load_reviews(job, own_sheet);
+    if (status == STATUS_OK) status = spot_spare_labels(job, table, "-o", desk->undecided != NULL ? &taken : NULL);
+    int code = engine_exit(&job->run, status);
+    if (code == COMMAND_DONE && (taken > 0 || has_sheets)) code = spot_write(job, SPOT_FILE_REVIEW);
+    if (code == COMMAND_DONE && taken > 0)
+        importer_note(&job->run.importer, "%s: labels that were typed in, and are now reviews: %zu", table, taken);
+    return code;
+}
+
 /* The result of a sample that arrives finished may have been seen, so that is closed at once. Nobody has seen that of a
  * group's open check. */
 static int desk_open(struct spot_desk *desk) {
     struct spot_job *job = desk->job;
-    const char *reviews = job->paths.of[SPOT_FILE_REVIEW];
-    desk->is_closed = access(reviews, F_OK) == 0;
+    const char *reviews = access(job->paths.of[SPOT_FILE_REVIEW], F_OK) == 0 ? job->paths.of[SPOT_FILE_REVIEW] : NULL;
     int code = job->is_resumed ? COMMAND_DONE : spot_write(job, SPOT_FILE_SAMPLE);
     if (code != COMMAND_DONE) return code;
-    if (desk->is_closed || job->group.certified != NULL) {
-        code = engine_exit(&job->run, desk_decide(desk));
-        if (code == COMMAND_DONE && desk->is_closed) code = engine_exit(&job->run, spot_load_reviews(job, reviews));
+    if (reviews != NULL || job->group.certified != NULL) {
         desk->is_closed = true;
+        code = engine_exit(&job->run, desk_decide(desk));
+        if (code == COMMAND_DONE) code = desk_take_sheets(desk, reviews);
+        if (code == COMMAND_DONE) known_print_warnings(&job->run.importer, job->warnings, 0);
         return code;
     }
     json_t *report = spot_report_draw(job);
@@ -250,8 +365,9 @@ static int desk_open(struct spot_desk *desk) {
     spot_view_outlook(stderr, report);
     json_decref(report);
     MUST(json_array_clear(job->warnings));
+    desk_try_images(desk);
     if (!job->is_resumed && job->numbers == NULL) (void)desk_close(desk);
-    return COMMAND_DONE;
+    return desk_take_sheets(desk, NULL);
 }
 
 int spot_serve_page(struct spot_job *job) {
@@ -265,5 +381,6 @@ int spot_serve_page(struct spot_job *job) {
             "the spot check is unfinished, so there is no table yet. %u of its %u answers are saved in %s; the same command resumes",
             desk_count_answers(&desk), desk.count, job->paths.of[SPOT_FILE_SAMPLE]);
     free(desk.undecided);
+    json_decref(desk.missing_images);
     return code;
 }

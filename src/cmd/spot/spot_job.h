@@ -2,6 +2,8 @@
 #ifndef CMD_SPOT_JOB_H
 #define CMD_SPOT_JOB_H
 
+#include <time.h>
+
 #include "arrays/figures.h"
 #include "cmd/import/engine.h"
 #include "cmd/options.h"
@@ -28,12 +30,15 @@ enum {
     SPOT_CONFIDENCE,
     SPOT_BY_CLASS,
     SPOT_SHOW,
+    SPOT_NAME,
     SPOT_TOPIC,
     SPOT_HYPOTHESES,
     SPOT_GENESIS,
     SPOT_LAYOUT,
     SPOT_SAVE_LAYOUT
 };
+
+enum { SPOT_NAME_BYTES = 256 };
 
 /* An array of strings, also in the form that the library takes. */
 struct spot_texts {
@@ -61,7 +66,7 @@ struct spot_job {
     bool is_resumed; /* the sample is the page's own */
     struct credimus_spot_terms terms;
     struct input sample;
-    struct sample_sheet sheet; /* a new draw has only its stamp */
+    struct sample_sheet sheet; /* a new draw has only its stamp and terms */
 
     struct predictions predictions;
     struct minutes minutes;      /* empty unless the files are certificates */
@@ -85,12 +90,13 @@ struct spot_job {
     /* NULL until the table is decided. */
     const struct spot_check *check;
     uint8_t *fates;
-    int8_t *reviews;
+    int8_t *reviews; /* as in the library's table */
     struct credimus_ballots verdicts;
     struct credimus_spot_report report;
 
     struct credimus_spot_table table;
     struct figures figures;
+    char name[SPOT_NAME_BYTES], date[sizeof "2027-01-31 23:59 UTC"]; /* the report's caption */
     struct figures_share *accuracies;
     json_t *warnings;
     char why[SPOT_WHY_BYTES]; /* a file was not written, or the page's call was refused */
@@ -112,7 +118,12 @@ static inline bool spot_is_undecided(const struct spot_job *job, size_t row) {
 }
 
 static inline struct sample_cases spot_cases(const struct spot_job *job, const uint32_t *rows, uint32_t count) {
-    return (struct sample_cases){&job->votes, job->numbers, job->stamp, rows, count};
+    return (struct sample_cases){&job->votes, job->numbers, job->stamp, rows, count, job->sheet.terms};
+}
+
+/* A class, CREDIMUS_NO_ANSWER or CREDIMUS_SPOT_NO_CLASS. */
+static inline int8_t spot_label(const struct spot_job *job, size_t row) {
+    return (job->reviews[row] != CREDIMUS_NO_ANSWER ? job->reviews : job->verdicts.answers)[row];
 }
 
 /* spot_check.c */
@@ -120,11 +131,18 @@ static inline struct sample_cases spot_cases(const struct spot_job *job, const u
 void spot_texts_add(struct spot_texts *texts, json_t *string);
 
 /* spot_options.c */
-enum { SPOT_INPUTS = 6 };
-extern const uint32_t spot_inputs[SPOT_INPUTS]; /* the options that name a file to read */
+enum { SPOT_INPUTS = 6, SPOT_REVIEWED_MAX = 32 }; /* the sandbox has room for so many files, beside all members' */
+extern const uint32_t spot_inputs[SPOT_INPUTS];   /* the options that name a file to read */
 const char *spot_option_of(int file);
 /* Either may be NULL, or not exist yet. */
 bool spot_is_same_file(const char *a, const char *b);
+/* When a file was changed last; zeros if it is none. */
+struct timespec spot_time_of(const char *path);
+static inline bool spot_is_later(struct timespec a, struct timespec b) {
+    return a.tv_sec != b.tv_sec ? a.tv_sec > b.tv_sec : a.tv_nsec > b.tv_nsec;
+}
+/* The files of --reviewed, from 0; NULL after the last. */
+const char *spot_reviewed_file(const struct invocation *invocation, uint32_t index);
 int spot_check_options(const struct invocation *invocation, const struct spot_paths *paths);
 extern const struct option_spec spot_options[];
 bool spot_only_draws(const struct invocation *invocation);
@@ -174,7 +192,23 @@ enum status spot_group_take_certificate(struct spot_job *job, const struct input
 enum status spot_group_decide(struct spot_job *job) MUST_USE;
 
 /* spot_reviews.c */
-enum status spot_load_reviews(struct spot_job *job, const char *place) MUST_USE;
+/* Those of --reviewed, after the page's own if `page_sheet` is not NULL. Refuses sheets that contradict each other. */
+enum status spot_load_reviews(struct spot_job *job, const char *page_sheet) MUST_USE;
+
+/* spot_typed.c */
+bool spot_is_table(struct slice text);
+/* Puts what a person has answered in such a table among the answers to all cases, and counts it. It modifies the text. */
+enum status spot_read_typed(struct spot_job *job, struct input *input, int8_t *answers, size_t *ret_count) MUST_USE;
+/* Before a file is replaced. The page takes over the labels that were typed into it, and counts them; otherwise they are refused. */
+enum status spot_spare_labels(struct spot_job *job, const char *path, const char *option, size_t *ret_taken) MUST_USE;
+
+/* spot_lookup.c */
+/* The rows of the decided table whose id, label or exhibits have all these words. Returns how many it has written; an exact id is first. */
+uint32_t spot_look_up(const struct spot_job *job, const char *words, uint32_t most, uint32_t *ret_rows);
+
+/* spot_pictures.c */
+/* Warns of the images of these rows that the page can't show. Returns that sentence, or NULL. */
+json_t *spot_find_missing_images(struct spot_job *job, const uint32_t *rows, uint32_t count);
 
 /* spot_desk.c */
 /* COMMAND_DONE if the table is decided when the page ends. */
@@ -183,6 +217,8 @@ int spot_serve_page(struct spot_job *job);
 /* spot_results.c */
 enum status spot_spare_answers(struct spot_job *job) MUST_USE;
 enum status spot_spare_file(struct spot_job *job, const char *path, const char *option) MUST_USE;
+/* What the user calls the batch. */
+const char *spot_name_batch(struct spot_job *job);
 void spot_count_figures(struct spot_job *job);
 /* The counted figures as text, for the caller to free. */
 char *spot_render(struct spot_job *job, void (*put)(struct prose *prose, const struct figures *figures));
@@ -198,6 +234,9 @@ void spot_view_jury(FILE *out, const json_t *jury);
 /* spot_report.c */
 /* What the page saves if no class fits. A group takes this and "?", but no other word, since it takes the answers only once. */
 #define SPOT_NO_CLASS "(no class)"
+static inline const char *spot_word(const struct spot_job *job, int8_t answer) {
+    return answer >= 0 ? job->votes.classes[answer] : answer == CREDIMUS_SPOT_NO_CLASS ? SPOT_NO_CLASS : "";
+}
 /* Warns of the cases that have no class, and returns how many there are. */
 uint32_t spot_warn_of_answers(struct spot_job *job);
 json_t *spot_report_draw(struct spot_job *job);

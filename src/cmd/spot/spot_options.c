@@ -7,6 +7,7 @@
 #include "cmd/import/guide_options.h"
 #include "cmd/import/layout_options.h"
 #include "cmd/spot/spot_job.h"
+#include "cmd/terminal/output.h"
 #include "text/scan.h"
 
 enum { SPOT_ONE_IN_DEFAULT = 20, SPOT_SEED_BYTES = 16 };
@@ -19,7 +20,8 @@ const struct option_spec spot_options[] = {
     {"sample", "FILE", "a drawn sample, with its column \"truth\" filled in", 0},
     {"answers", "FILE", "take the truth of the drawn cases from this file", 0},
     {"to-review", "FILE", "write the undecided cases to this sheet, for a person to answer", 0},
-    {"reviewed", "FILE", "answers and corrections outside the sample, to put into the table", 0},
+    {"reviewed", "FILE...", "answers and corrections outside the sample, to put into the table; once for each sheet",
+     0},
     {"report", "FILE", "write a report with charts, as one HTML file", 0},
     {"web", NULL, "answer the sample and the undecided cases in a browser", 0},
     {"port", "PORT", "the port of --web, on 127.0.0.1 (default: any free one)", 0},
@@ -29,6 +31,7 @@ const struct option_spec spot_options[] = {
     {"confidence", "PERCENT", "the bound holds for this very table, in so many of 100 draws", 0},
     {"by-class", NULL, "the bound holds within each true class", 0},
     {"show", "FILE", "what the checker sees: a table with each case's id and content, or a folder of images", 0},
+    {"name", "TEXT", "what the report and the page call this batch (default: the table's file)", 0},
     {"topic", "NAME", "answer the group's own spot check of this jury, or read its last one", 0},
     {"hypotheses", "A,B,...", "the classes (default: those that the files name)", 0},
     {"genesis", "FILE", "the files are a jury's certificates: verify them by this trust file or genesis.json", 0},
@@ -45,6 +48,12 @@ const uint32_t spot_inputs[SPOT_INPUTS] = {SPOT_SAMPLE, SPOT_ANSWERS, SPOT_REVIE
 
 const char *spot_option_of(int file) {
     return file == SPOT_FILE_TO_REVIEW ? "--to-review" : file == SPOT_FILE_REPORT ? "--report" : "-o";
+}
+
+const char *spot_reviewed_file(const struct invocation *invocation, uint32_t index) {
+    for (uint32_t i = 0; i < invocation->repeats_count; i++)
+        if (invocation->repeats[i].option == SPOT_REVIEWED && index-- == 0) return invocation->repeats[i].value;
+    return NULL;
 }
 
 bool spot_only_draws(const struct invocation *invocation) {
@@ -68,9 +77,17 @@ bool spot_is_same_file(const char *a, const char *b) {
            spot_is_same_node(dirname(first), dirname(second), S_IFDIR);
 }
 
+struct timespec spot_time_of(const char *path) {
+    struct stat about;
+    return path != NULL && stat(path, &about) == 0 ? about.st_mtim : (struct timespec){0};
+}
+
 static int spot_check_output(const struct invocation *invocation, const struct spot_paths *paths, int file) {
     const char *path = paths->of[file];
     bool is_read = false;
+    if (path != NULL && output_check_name(invocation, path) != COMMAND_DONE) return COMMAND_USAGE;
+    for (uint32_t i = 0; spot_reviewed_file(invocation, i) != NULL; i++)
+        is_read |= spot_is_same_file(path, spot_reviewed_file(invocation, i));
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
         is_read |= spot_is_same_file(path, invocation->arguments[i]);
     for (size_t i = 0; i < SPOT_INPUTS; i++)
@@ -151,7 +168,7 @@ int spot_check_options(const struct invocation *invocation, const struct spot_pa
             return command_misuse(invocation,
                                   "--%s needs the sample's answers; give it in the second step, with --sample",
                                   spot_options[option].name);
-        if (has_page && option != SPOT_REPORT)
+        if (has_page && option == SPOT_TO_REVIEW)
             return command_misuse(invocation, "--web keeps the reviews in %s, so it takes no --%s",
                                   paths->of[SPOT_FILE_REVIEW], spot_options[option].name);
     }

@@ -18,7 +18,7 @@
 #include "text/scan.h"
 
 /* A frame of CONFINED_SPOT_CHECK has one of these, a byte for the file or the kind of reply, and the body. */
-enum { SPOT_ASK_WRITE, SPOT_ASK_NEXT, SPOT_ASK_REPLY };
+enum { SPOT_ASK_WRITE, SPOT_ASK_NEXT, SPOT_ASK_REPLY, SPOT_ASK_PROBE };
 enum { SPOT_ROUTES_MAX = 8, SPOT_PATTERN_BYTES = 160 };
 
 struct spot_parent {
@@ -86,6 +86,16 @@ void spot_parent_reply(enum spot_reply kind, struct slice body) {
     spot_parent_tell(SPOT_ASK_REPLY, (uint8_t)kind, body);
 }
 
+void spot_parent_probe(const char *const *paths, uint32_t count, bool *ret_is_shown) {
+    struct text list = {.is_unbounded = true};
+    for (uint32_t i = 0; i < count; i++) text_put(&list, paths[i], strlen(paths[i]) + 1);
+    spot_parent_tell(SPOT_ASK_PROBE, 0, slice_of(list.data, list.bytes));
+    text_free(&list);
+    const struct channel_frame answer = confined_hear();
+    for (uint32_t i = 0; i < count; i++) ret_is_shown[i] = i < answer.bytes && answer.data[i] != 0;
+    free(answer.data);
+}
+
 /* The parent's side. */
 
 /* All zeros if there is no file. */
@@ -125,6 +135,19 @@ static struct slice spot_parent_await(struct spot_parent *parent) {
     return spot_server_next(parent->server);
 }
 
+/* Each path ends with a NUL. */
+static void spot_parent_try_images(const struct spot_parent *parent, const struct channel *channel,
+                                   struct slice paths) {
+    uint8_t is_shown[SPOT_PROBES_MAX];
+    size_t count = 0;
+    for (const uint8_t *end; count < SPOT_PROBES_MAX && (end = memchr(paths.data, '\0', paths.bytes)) != NULL;) {
+        const size_t bytes = (size_t)(end - paths.data);
+        is_shown[count++] = spot_server_can_show(parent->server, slice_of(paths.data, bytes));
+        paths = slice_of(end + 1, paths.bytes - bytes - 1);
+    }
+    (void)confined_answer(channel, slice_of(NULL, 0), slice_of(is_shown, count), -1);
+}
+
 static bool spot_parent_serve(void *context, const struct channel *channel, const struct channel_frame *frame) {
     struct spot_parent *parent = context;
     if (frame->kind != CONFINED_SPOT_CHECK)
@@ -140,6 +163,8 @@ static bool spot_parent_serve(void *context, const struct channel *channel, cons
         (void)confined_answer(channel, slice_of(NULL, 0), spot_parent_await(parent), -1);
     } else if (what == SPOT_ASK_REPLY && parent->server != NULL && which < SPOT_REPLIES) {
         spot_server_reply(parent->server, which, body);
+    } else if (what == SPOT_ASK_PROBE && parent->server != NULL) {
+        spot_parent_try_images(parent, channel, body);
     } else {
         return false;
     }
@@ -213,6 +238,8 @@ int spot_parent_run(const struct invocation *invocation, int (*work)(const struc
     struct spot_parent parent = {.broker.job = confined_job_of(invocation), .lock = -1};
     struct confined_job *job = &parent.broker.job;
     const bool has_member = invocation->command->remote;
+    if (spot_reviewed_file(invocation, SPOT_REVIEWED_MAX) != NULL)
+        return command_misuse(invocation, "--reviewed takes at most %d sheets; join some of them", SPOT_REVIEWED_MAX);
     spot_paths_find(invocation, &parent.paths);
     if (has_member) spot_parent_begin_broker(invocation, &parent);
     parent.serve_member = job->serve;
@@ -221,6 +248,8 @@ int spot_parent_run(const struct invocation *invocation, int (*work)(const struc
     for (uint32_t i = 0; i < invocation->arguments_count && !has_member; i++)
         confined_add(job, invocation->arguments[i]);
     for (size_t i = 0; i < SPOT_INPUTS; i++) confined_add(job, invocation->values[spot_inputs[i]]);
+    for (uint32_t i = 1; spot_reviewed_file(invocation, i) != NULL; i++) /* the last is among those */
+        confined_add(job, spot_reviewed_file(invocation, i - 1));
     for (int file = 0; file < SPOT_FILE_LOCK; file++) confined_add(job, spot_old_file(parent.paths.of[file]));
     confined_add(job, spot_old_file(invocation->values[SPOT_SAVE_LAYOUT]));
     confined_add_layouts(job);

@@ -38,6 +38,9 @@ enum { SPOT_WHY_BYTES = 1024 };
 int spot_parent_write(enum spot_file file, struct slice bytes, char ret_why[SPOT_WHY_BYTES]);
 /* As spot_server_next, for the caller to free; NULL at the end. */
 char *spot_parent_next(void);
+/* Whether the page could show each of these images. */
+enum { SPOT_PROBES_MAX = 256 };
+void spot_parent_probe(const char *const *paths, uint32_t count, bool *ret_is_shown);
 void spot_parent_reply(enum spot_reply kind, struct slice body);
 
 #endif

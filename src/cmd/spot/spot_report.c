@@ -285,6 +285,10 @@ static void spot_report_figures(struct spot_job *job, json_t *report) {
     MUST(json_object_set_new(
         json_object_get(report, "second_half"), "answered",
         json_pack("{s:i, s:i}", "decided", (int)figures->tested_verdicts, "wrong", (int)figures->tested_wrong)));
+    MUST(json_object_set_new(report, "table",
+                             json_pack("{s:i, s:i, s:f}", "no_class", (int)figures->classless, "wrong_at_most",
+                                       (int)figures_most_wrong(figures), "finished_accuracy_at_least",
+                                       figures_down(figures_finished_accuracy(figures), 1e6))));
     MUST(json_object_update_new(
         report, json_pack("{s:i, s:I, s:o*, s:o*}", "reviewed", (int)figures->reviewed, "passed_over",
                           (json_int_t)job->passed_over, "to_review", rest != NULL ? command_json_text(rest) : NULL,

@@ -45,19 +45,34 @@ enum status spot_spare_file(struct spot_job *job, const char *path, const char *
 
 enum status spot_spare_answers(struct spot_job *job) {
     for (int file = 0; file < SPOT_FILE_SAMPLE; file++) {
-        const char *path = job->paths.of[file], *ending = path != NULL ? strrchr(path, '.') : NULL;
-        TRY(spot_spare_file(job, path, spot_option_of(file)));
-        if (ending != NULL && file != SPOT_FILE_REPORT && scan_is(slice_of_text(ending), ".xlsx .XLSX .xls .ods"))
-            known_warn(job->warnings,
-                       "%s holds CSV, which a spreadsheet may not open under that name. Rename it to end in .csv",
-                       path);
+        TRY(spot_spare_file(job, job->paths.of[file], spot_option_of(file)));
+        /* An older table is held against the new one, once that is decided. */
+        if (file != SPOT_FILE_OUTPUT || spot_only_draws(job->run.invocation))
+            TRY(spot_spare_labels(job, job->paths.of[file], spot_option_of(file), NULL));
     }
     return STATUS_OK;
 }
 
 /* Figures. */
 
+const char *spot_name_batch(struct spot_job *job) {
+    const char *const *values = job->run.invocation->values;
+    const char *file = values[SPOT_OUTPUT] != NULL ? values[SPOT_OUTPUT] : values[SPOT_SAMPLE];
+    if (values[SPOT_NAME] != NULL) return values[SPOT_NAME];
+    if (job->group.json != NULL)
+        (void)snprintf(job->name, sizeof job->name, "%s, spot check %lld", reply_text(job->group.json, "topic", ""),
+                       reply_whole(job->group.json, "number"));
+    else if (file != NULL && !options_is_url(file))
+        return strrchr(file, '/') != NULL ? strrchr(file, '/') + 1 : file;
+    else
+        (void)snprintf(job->name, sizeof job->name, "draw %s", job->draw->stamp.seed);
+    return job->name;
+}
+
 void spot_count_figures(struct spot_job *job) {
+    const time_t now = time(NULL);
+    struct tm date;
+    (void)strftime(job->date, sizeof job->date, "%Y-%m-%d %H:%M UTC", gmtime_r(&now, &date));
     job->table = (struct credimus_spot_table){job->fates,
                                               &job->verdicts,
                                               &job->report,
@@ -66,6 +81,7 @@ void spot_count_figures(struct spot_job *job) {
                                               job->notes.texts,
                                               json_array_size(job->notes.json)};
     figures_count(job->check, &job->table, job->stamp, &job->figures);
+    job->figures.caption = (struct credimus_spot_caption){spot_name_batch(job), job->date};
     job->figures.remarks = job->group.remarks.texts;
     job->figures.remarks_count = json_array_size(job->group.remarks.json);
 }
@@ -85,7 +101,7 @@ char *spot_render(struct spot_job *job, void (*put)(struct prose *prose, const s
 /* Files. */
 
 static bool spot_is_reviewed(const struct spot_job *job, size_t row) {
-    return job->reviews != NULL && job->reviews[row] >= 0;
+    return job->reviews != NULL && job->reviews[row] != CREDIMUS_NO_ANSWER;
 }
 
 static bool spot_awaits_review(const struct spot_job *job, size_t row) {
@@ -96,7 +112,7 @@ static void spot_put_verdicts(FILE *out, const struct spot_job *job) {
     case_table_put_header(out);
     for (size_t at = 0; at < job->votes.rows; at++) {
         const bool is_reviewed = spot_is_reviewed(job, at);
-        const int8_t answer = (is_reviewed ? job->reviews : job->verdicts.answers)[at];
+        const int8_t answer = spot_label(job, at);
         const struct case_row row = {
             lottery_subject(&job->votes, at),         slice_of_text(answer >= 0 ? job->votes.classes[answer] : ""),
             is_reviewed ? 0 : job->verdicts.odds[at], job->draw->ballots[at],
@@ -117,7 +133,7 @@ static void spot_put_sheet(FILE *out, const struct spot_job *job, enum spot_file
     CHECK(words != NULL);
     for (uint32_t i = 0; i < count && file >= SPOT_FILE_SAMPLE; i++) {
         const int8_t *truth = is_sample ? &job->checked.truths[i] : &job->reviews[rows[i]];
-        words[i] = *truth >= 0 ? job->votes.classes[*truth] : job->checked.strangers[i];
+        words[i] = *truth >= 0 ? job->votes.classes[*truth] : is_sample ? job->checked.strangers[i] : SPOT_NO_CLASS;
     }
     sample_write(out, &cases, !is_sample, file >= SPOT_FILE_SAMPLE ? NULL : &job->exhibits, words);
     free(words);

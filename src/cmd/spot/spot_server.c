@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "home/interrupt.h"
@@ -169,6 +170,13 @@ struct spot_server *spot_server_open(uint16_t port, const char *folder) {
 }
 
 const char *spot_server_url(const struct spot_server *server) { return server->url; }
+
+bool spot_server_can_show(const struct spot_server *server, struct slice image) {
+    const char *type;
+    uint64_t bytes;
+    const int file = spot_image_open(server->folder, image, &type, &bytes);
+    return file >= 0 && close(file) == 0;
+}
 
 static struct slice spot_server_take(struct spot_server *server) {
     server->current = server->waiting;

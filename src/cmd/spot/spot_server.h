@@ -20,6 +20,7 @@ enum spot_reply {
 /* Port 0 is any. `folder` may be NULL. Returns NULL, with errno, if it can't listen. */
 struct spot_server *spot_server_open(uint16_t port, const char *folder);
 const char *spot_server_url(const struct spot_server *server);
+bool spot_server_can_show(const struct spot_server *server, struct slice image);
 /* Waits for a call: its method, a blank, its path, a NUL and its body. It lasts until the reply, and is empty after an interrupt. */
 struct slice spot_server_next(struct spot_server *server);
 /* To the last call, if that still waits. */

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/spot/spot_job.h"
+#include "import/jury/known.h"
 #include "reader/evidence/base_rates.h"
 
 uint32_t *spot_list_rows(const struct spot_job *job, bool (*is_wanted)(const struct spot_job *job, size_t row),
@@ -41,6 +42,19 @@ enum status spot_advise_size(struct spot_job *job, size_t cases, uint32_t *ret_s
         job->terms.one_in, 2 * job->terms.one_in / rarest);
 }
 
+/* The stamp has one digest for all files, so only their times can hint at the one that has changed. */
+static const char *spot_find_newest(const struct invocation *invocation) {
+    struct timespec newest = {0};
+    const char *found = NULL;
+    for (uint32_t i = 0; i < invocation->arguments_count && invocation->arguments_count > 1; i++) {
+        const struct timespec time = spot_time_of(invocation->arguments[i]);
+        if (!spot_is_later(time, newest)) continue;
+        newest = time;
+        found = invocation->arguments[i];
+    }
+    return found;
+}
+
 static enum status spot_draw(struct spot_job *job) {
     struct importer *importer = &job->run.importer;
     const struct credimus_stamp *stamp = &job->sheet.stamp;
@@ -57,11 +71,13 @@ static enum status spot_draw(struct spot_job *job) {
     job->draw = malloc(bytes);
     CHECK(job->draw != NULL);
     const enum status status = (enum status)draw_crowd(&job->votes, job->crowd, stamp, job->draw, bytes, &fault);
+    const char *newest = status == STATUS_CONFLICT ? spot_find_newest(job->run.invocation) : NULL;
     if (status == STATUS_CONFLICT)
         return importer_fail(
             importer, status,
-            "the ballots have changed since %s was drawn, or it is of other files. Give the same files as for the draw, in the same order, with the same options for reading them",
-            job->sample.name);
+            "the ballots have changed since %s was drawn, or it is of other files. Give the same files as for the draw, in the same order, with the same options for reading them%s%s",
+            job->sample.name, newest != NULL ? ". The file that was changed last is " : "",
+            newest != NULL ? newest : "");
     if (status == STATUS_TOO_MANY && job->draw->cases < job->votes.rows)
         return importer_fail(
             importer, status,
@@ -73,13 +89,32 @@ static enum status spot_draw(struct spot_job *job) {
     return status == STATUS_OK ? STATUS_OK : importer_fail(importer, status, "%s", fault);
 }
 
-static enum status spot_check_reach(struct spot_job *job) {
+/* Terms that are chosen with an eye on the result void the bound, and those that were forgotten are not what the user wants. */
+static void spot_warn_of_terms(struct spot_job *job) {
+    const struct credimus_spot_terms *drawn = &job->sheet.terms;
+    char then[SAMPLE_TERMS_BYTES], now[SAMPLE_TERMS_BYTES], more[32] = "";
+    sample_write_terms(drawn, then);
+    sample_write_terms(&job->terms, now);
+    if (drawn->one_in == 0 || strcmp(then, now) == 0) return;
+    if (drawn->confidence > 0) (void)snprintf(more, sizeof more, " --confidence %u", drawn->confidence);
+    known_warn(
+        job->warnings,
+        "%s was drawn for %s, but is now decided at %s. For its own terms, give --one-in %u%s. Choosing others after seeing a result adds errors",
+        job->sample.name, then, now, drawn->one_in, drawn->is_by_class ? " --by-class" : more);
+    spot_texts_add(&job->notes, json_sprintf("The sample was drawn for %s, and decided at %s.", then, now));
+}
+
+static enum status spot_check_reach(struct spot_job *job, bool is_advised) {
     const size_t cases = job->draw->cases;
     const uint32_t size = job->draw->stamp.size, reach = credimus_spot_reach(cases, size, job->terms.confidence);
     const uint32_t end = (uint32_t)num_min_size(cases, CREDIMUS_SAMPLE_MAX + 1);
     uint32_t enough = size;
     char remedy[128] = "No sample of this table would do, so lower --one-in";
     if (reach >= job->terms.one_in) return STATUS_OK;
+    if (is_advised)
+        return importer_fail(&job->run.importer, STATUS_MISSING,
+                             "%zu cases do not allow 1 in %u, but 1 in %u at best. %s", cases, job->terms.one_in,
+                             reach, remedy);
     while (enough < end && credimus_spot_reach(cases, enough, job->terms.confidence) < job->terms.one_in)
         enough += job->terms.confidence > 0 ? 1 + enough / 32 : 1;
     if (enough < end)
@@ -121,7 +156,9 @@ static enum status spot_draw_from_files(struct spot_job *job) {
         const uint32_t reach = credimus_spot_reach(job->draw->cases, stamp->size, job->terms.confidence);
         if (reach >= ONE_IN_MIN && reach < job->terms.one_in) job->terms.one_in = reach;
     }
-    return spot_check_reach(job);
+    if (job->sheet.count == 0) job->sheet.terms = job->terms;
+    spot_warn_of_terms(job);
+    return spot_check_reach(job, is_advised);
 }
 
 /* Of a group's open check only the drawn cases are known, so this comes again for its undecided ones. */
@@ -178,6 +215,6 @@ enum status spot_compute(struct spot_job *job) {
     TRY(spot_load_answers(job));
     if (spot_has_page(job)) return STATUS_OK;
     TRY(spot_decide_table(job));
-    return option_given(invocation, SPOT_REVIEWED) ? spot_load_reviews(job, invocation->values[SPOT_REVIEWED])
-                                                   : STATUS_OK;
+    TRY(spot_load_reviews(job, NULL));
+    return spot_spare_labels(job, job->paths.of[SPOT_FILE_OUTPUT], "-o", NULL);
 }

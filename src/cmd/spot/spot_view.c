@@ -54,8 +54,8 @@ void spot_view_draw(FILE *out, const json_t *report) {
 }
 
 static void spot_view_promise(FILE *out, const json_t *report) {
-    const json_t *limit = json_object_get(report, "upper_limit"),
-                 *half = json_object_get(json_object_get(report, "second_half"), "answered");
+    const json_t *limit = json_object_get(report, "upper_limit"), *table = json_object_get(report, "table");
+    const long long wrong = reply_whole(table, "wrong_at_most"), undecided = reply_whole(report, "undecided");
     const long long unchecked = reply_whole(report, "cases") - reply_whole(report, "checked");
     if (unchecked == 0) return;
     (void)fprintf(out, "\nAt most 1 in %lld of the unchecked cases%s gets a wrong verdict, ",
@@ -65,15 +65,13 @@ static void spot_view_promise(FILE *out, const json_t *report) {
         (void)fprintf(out, "in %lld of 100 draws.\n", reply_whole(report, "confidence"));
     else
         (void)fputs("on average.\n", out);
-    (void)fprintf(
-        out, "In this table, at most %lld do (%.1f %%), with %lld %% confidence.\n", reply_whole(limit, "wrong"),
-        ceil(spot_view_percent(10 * reply_whole(limit, "wrong"), unchecked)) / 10, reply_whole(limit, "confidence"));
+    (void)fprintf(out, "In this table, at most %lld do (%.1f %%), with %lld %% confidence.\n", wrong,
+                  ceil(spot_view_percent(10 * wrong, unchecked)) / 10, reply_whole(limit, "confidence"));
     if (json_object_get(report, "spot_check") == NULL)
         (void)fputs("Both hold whatever the members voted, if you drew once and answered rightly.\n", out);
-    if (reply_whole(half, "decided") > 0)
-        (void)fprintf(out, "In the sample's second half, %lld of %lld verdicts would be wrong (%.1f %%).\n",
-                      reply_whole(half, "wrong"), reply_whole(half, "decided"),
-                      spot_view_percent(reply_whole(half, "wrong"), reply_whole(half, "decided")));
+    (void)fprintf(out, "%s at least %.1f %% of all labels are right.\n",
+                  undecided > 0 ? "Once the undecided cases are answered," : "So",
+                  100 * figures_down(json_number_value(json_object_get(table, "finished_accuracy_at_least")), 1000));
 }
 
 static void spot_view_members(FILE *out, const json_t *members) {
@@ -99,12 +97,14 @@ static void spot_view_members(FILE *out, const json_t *members) {
 
 static void spot_view_counts(FILE *out, const json_t *report) {
     const long long blank = (long long)json_array_size(json_object_get(report, "blank"));
+    const long long classless = reply_whole(json_object_get(report, "table"), "no_class");
     (void)fprintf(out, "%lld cases: %lld checked, ", reply_whole(report, "cases"),
                   reply_whole(report, "checked") - blank);
     if (blank > 0) (void)fprintf(out, "%lld blank, ", blank);
     (void)fprintf(out, "%lld decided, ", reply_whole(report, "decided"));
     if (reply_whole(report, "reviewed") > 0) (void)fprintf(out, "%lld reviewed, ", reply_whole(report, "reviewed"));
     (void)fprintf(out, "%lld undecided\n", reply_whole(report, "undecided"));
+    if (classless > 0) (void)fprintf(out, "Reviewed cases that fit no class, and have no label: %lld.\n", classless);
     if (blank == 0) return;
     /* A group's checker leaves blank what fits no class, and can't add to its answers. */
     (void)fprintf(out, "%s blanks count as mistakes, so fewer cases are decided.\n",

@@ -11,6 +11,7 @@
 
 #include "home/keys.h"
 #include "home/owner.h"
+#include "text/scan.h"
 
 static const int output_signals[OUTPUT_SIGNALS] = {SIGHUP, SIGINT, SIGTERM};
 static char output_unfinished[CONFIG_PATH_BYTES];
@@ -60,9 +61,19 @@ static bool output_inherit(const struct output_file *output, const struct stat *
            errno == EINVAL;
 }
 
+int output_check_name(const struct invocation *invocation, const char *path) {
+    const char *dot = strrchr(path, '.');
+    if (dot == NULL || !scan_is(slice_of_text(dot + 1), "xlsx xlsm xlsb xls ods")) return COMMAND_DONE;
+    return command_misuse(
+        invocation,
+        "%s would be no workbook, since Credimus writes none; name a table %.*s.csv, which every spreadsheet opens",
+        path, (int)(dot - path), path);
+}
+
 /* A terminal, a pipe or /dev/stdout is written directly, not replaced. */
 static int output_open(struct output_file *output) {
     struct stat about, link;
+    if (output_check_name(output->invocation, output->path) != COMMAND_DONE) return COMMAND_USAGE;
     bool exists = stat(output->path, &about) == 0;
     if (exists && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) {
         output->file = open(output->path, O_WRONLY | O_CLOEXEC | O_NOCTTY);

@@ -13,6 +13,9 @@
  * mode, owner and group, or else 0644 less the umask. Returns COMMAND_DONE, or prints the error and returns the exit status. */
 int output_write(const struct invocation *invocation, const char *path, struct slice bytes);
 
+/* Refuses the name of a workbook, under which nobody would expect the text that all outputs are. Every write does this too. */
+int output_check_name(const struct invocation *invocation, const char *path);
+
 /* The same in pieces. Nothing is created before the first one, and an interruption leaves nothing behind. */
 enum { OUTPUT_SIGNALS = 3 };
 struct output_file {

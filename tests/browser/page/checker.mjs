@@ -31,10 +31,14 @@ export async function hit(page, key) {
 
 export const shownSubject = (page) => page.evaluate(() => document.getElementById('subject')?.textContent);
 
-/** Presses the key that stands beside each case's class, until no case shows. Returns the subjects. */
+/** Presses the key that stands beside each case's class, or types its name, until no case shows. Returns the subjects. */
 export async function answerCases(page, classOf, most = Infinity) {
-  const keys = Object.fromEntries(await page.locator('.classes button').evaluateAll((all) => all.map((it) => [it.lastChild.textContent.toLowerCase(), it.firstChild.textContent])));
+  const keys = Object.fromEntries(await page.locator('.classes button').evaluateAll((all) => all.map((it) => [it.lastChild.textContent.toLowerCase(), it.dataset.key])));
   const subjects = [];
-  for (let subject; subjects.length < most && (subject = await shownSubject(page)); subjects.push(subject)) await hit(page, keys[classOf(subject).toLowerCase()]);
+  for (let subject; subjects.length < most && (subject = await shownSubject(page)); subjects.push(subject)) {
+    const key = keys[classOf(subject).toLowerCase()];
+    if (!key) await page.keyboard.type(classOf(subject));
+    await hit(page, key ?? 'Enter');
+  }
   return subjects;
 }

@@ -363,7 +363,7 @@ static void exhibits_show(struct exhibits *exhibits, uint32_t column, const char
     const struct slice name = sheet_trim(slice_of_text(line));
     exhibits->shown[exhibits->count] = (uint8_t)column;
     exhibits->names[exhibits->count++] =
-        exhibits_copy(name, name.bytes == 0 || words_are(name, "subject|case|truth|draw") ? "_shown" : "");
+        exhibits_copy(name, name.bytes == 0 || words_are(name, "subject|case|truth|draw|terms") ? "_shown" : "");
 }
 
 static void exhibits_choose_columns(const struct exhibits_work *work, uint32_t ids) {

@@ -22,6 +22,39 @@ enum { SAMPLE_SHOWN_BYTES = 80, SAMPLE_HEAD_BYTES = 65536, SAMPLE_NUMBER_DIGITS 
 #define SAMPLE_SHOWN(text) SAMPLE_CUT(text, SAMPLE_SHOWN_BYTES)
 #define SAMPLE_WHOLE(text) SAMPLE_CUT(text, SUBJECT_BYTES_MAX)
 
+/* Its terms. */
+
+void sample_write_terms(const struct credimus_spot_terms *terms, char ret_text[SAMPLE_TERMS_BYTES]) {
+    if (terms->confidence > 0)
+        (void)snprintf(ret_text, SAMPLE_TERMS_BYTES, "1 in %u with %u %% confidence", terms->one_in,
+                       terms->confidence);
+    else
+        (void)snprintf(ret_text, SAMPLE_TERMS_BYTES, "1 in %u%s", terms->one_in,
+                       terms->is_by_class ? " by class" : "");
+}
+
+static uint32_t sample_take_number(struct slice *rest) {
+    uint32_t number = 0;
+    for (; rest->bytes > 0 && scan_begins(*rest, SCAN_DIGITS) && number < UINT32_MAX / 100;
+         *rest = slice_of(rest->data + 1, rest->bytes - 1))
+        number = 10 * number + (uint32_t)(rest->data[0] - '0');
+    return number;
+}
+
+/* Zeros unless this cell of the last row has terms. An older sample may have a column "terms" of the user's own. */
+static struct credimus_spot_terms sample_terms_at(const struct sheet *sheet, uint32_t place) {
+    struct credimus_spot_terms terms = {0};
+    char again[SAMPLE_TERMS_BYTES];
+    if (place >= sheet->width || !scan_is(sheet_trim(sheet->header.fields[place]), "terms")) return terms;
+    const struct slice cell = sheet_trim(sheet->record.fields[place]);
+    struct slice rest = cell;
+    if (scan_prefix(&rest, "1 in ")) terms.one_in = sample_take_number(&rest);
+    if (scan_prefix(&rest, " with ")) terms.confidence = sample_take_number(&rest);
+    terms.is_by_class = scan_prefix(&rest, " by class");
+    sample_write_terms(&terms, again);
+    return slice_equal(cell, slice_of_text(again)) ? terms : (struct credimus_spot_terms){0};
+}
+
 /* The file. */
 
 static bool sample_is_ascii(struct slice text) {
@@ -55,7 +88,13 @@ void sample_write(FILE *out, const struct sample_cases *cases, bool is_for_revie
     const uint32_t shown = exhibits != NULL ? exhibits->count : 0;
     if (sample_needs_mark(cases, exhibits, words)) (void)fputs(SAMPLE_BOM, out);
     for (uint32_t column = 0; column < shown; column++) sample_put_cell(out, exhibits->names[column]);
-    (void)fprintf(out, "subject,%struth,draw\n", cases->numbers != NULL ? "case," : "");
+    char terms[1 + SAMPLE_TERMS_BYTES] = "";
+    if (cases->terms.one_in > 0 && !is_for_review) {
+        terms[0] = ',';
+        sample_write_terms(&cases->terms, terms + 1);
+    }
+    (void)fprintf(out, "subject,%struth,draw%s\n", cases->numbers != NULL ? "case," : "",
+                  terms[0] != '\0' ? ",terms" : "");
     for (uint32_t i = 0; i < cases->count; i++) {
         const struct slice subject = lottery_subject(cases->votes, cases->rows[i]);
         for (uint32_t column = 0; column < shown; column++)
@@ -64,7 +103,7 @@ void sample_write(FILE *out, const struct sample_cases *cases, bool is_for_revie
         (void)fputc(',', out);
         if (cases->numbers != NULL) (void)fprintf(out, "%" PRIu64 ",", cases->numbers[cases->rows[i]]);
         sample_put_cell(out, words[i]);
-        (void)fprintf(out, "%s%s\n", is_for_review ? SAMPLE_REVIEW_MARK : "", cases->stamp);
+        (void)fprintf(out, "%s%s%s\n", is_for_review ? SAMPLE_REVIEW_MARK : "", cases->stamp, terms);
     }
 }
 
@@ -72,6 +111,7 @@ void sample_write(FILE *out, const struct sample_cases *cases, bool is_for_revie
 static size_t sample_header_bytes(struct slice text) {
     struct slice rest = text;
     struct slice line = scan_line(&rest);
+    (void)scan_suffix(&line, ",terms");
     if (!scan_suffix(&line, "subject,truth,draw") && !scan_suffix(&line, "subject,case,truth,draw")) return 0;
     return text.data[text.bytes - rest.bytes - 1] != '\r' ? text.bytes - rest.bytes : 0;
 }
@@ -148,7 +188,13 @@ enum status sample_read(char *text, size_t bytes, enum sample_kind kind, struct 
                 sample_columns[column].names[0]);
     while ((status = sheet_next(&sheet, &row, ret_blame)) == STATUS_OK) {
         if (row.fields[SAMPLE_SUBJECT].bytes + row.fields[SAMPLE_DRAW].bytes == 0) continue;
-        ret_sheet->has_more_columns |= sheet.record.count > (sheet.has[SAMPLE_CASE] ? SAMPLE_COLUMNS : SAMPLE_CASE);
+        uint32_t own = sheet.has[SAMPLE_CASE] ? SAMPLE_COLUMNS : SAMPLE_CASE;
+        for (uint32_t i = 0; i < sheet.record.count; i++) {
+            const struct credimus_spot_terms terms = sample_terms_at(&sheet, i);
+            own += terms.one_in > 0;
+            if (ret_sheet->terms.one_in == 0) ret_sheet->terms = terms;
+        }
+        ret_sheet->has_more_columns |= sheet.record.count > own;
         TRY(sample_check_stamp(&row, kind, ret_sheet, ret_blame));
         if (!utf8_valid(row.fields[SAMPLE_SUBJECT]) || !utf8_valid(row.fields[SAMPLE_TRUTH]))
             return blame_line(ret_blame, row.line, STATUS_BAD_FORMAT,
@@ -181,7 +227,8 @@ bool sample_has_answers(char *text, size_t bytes, const struct exhibits *exhibit
     while ((status = sheet_next(&sheet, &row, &unused)) == STATUS_OK) {
         uint32_t filled = 0;
         for (uint32_t i = 0; i < sheet.record.count; i++)
-            filled += sheet_trim(sheet.record.fields[i]).bytes > 0 && !sample_is_exhibit(&sheet, i, exhibits);
+            filled += sheet_trim(sheet.record.fields[i]).bytes > 0 && !sample_is_exhibit(&sheet, i, exhibits) &&
+                      sample_terms_at(&sheet, i).one_in == 0;
         const uint32_t written = scan_has(row.fields[SAMPLE_DRAW], SAMPLE_GROUP_MARK) ? 3 : 2;
         if (filled > written || row.fields[SAMPLE_TRUTH].bytes > 0) return true;
     }

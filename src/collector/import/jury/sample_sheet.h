@@ -21,12 +21,14 @@ struct sample_cases {
     const char *stamp;
     const uint32_t *rows; /* ascending */
     uint32_t count;
+    struct credimus_spot_terms terms; /* for which a sample of files was drawn; otherwise zeros */
 };
 
 /* A sheet's file, as it was saved. It borrows the text. */
 struct sample_sheet {
     struct slice draw;
-    struct credimus_stamp stamp; /* the same, in a sample of files */
+    struct credimus_stamp stamp;      /* the same, in a sample of files */
+    struct credimus_spot_terms terms; /* zeros if it does not say, as before 0.9.0 */
     bool has_more_columns;
     bool has_exact_words; /* may be set: no person wrote its answers, so --map does not apply to the classes' names */
     uint32_t count;
@@ -35,6 +37,10 @@ struct sample_sheet {
         struct slice subject, truth, number;
     } * rows; /* the caller frees them, also after a failure */
 };
+
+/* As the column "terms" has them: "1 in 20", "1 in 20 by class", or "1 in 20 with 95 % confidence". */
+enum { SAMPLE_TERMS_BYTES = 64 };
+void sample_write_terms(const struct credimus_spot_terms *terms, char ret_text[SAMPLE_TERMS_BYTES]);
 
 /* `exhibits` may be NULL. `words` has an answer or NULL for each case. */
 void sample_write(FILE *out, const struct sample_cases *cases, bool is_for_review, const struct exhibits *exhibits,

@@ -1,0 +1,27 @@
+/* Which tab of the checker's page has which case, so that two people are never asked the same one. A claim ends when its tab moves on or is
+ * closed, or has been silent for long, as after a crash. Claims only steer: an answer is safe without them. */
+#ifndef CMD_SPOT_CLAIMS_H
+#define CMD_SPOT_CLAIMS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* A browser lets a hidden tab speak only once a minute. */
+enum { SPOT_CLAIMS_MAX = 64, SPOT_CLAIMS_PATIENCE_MS = 90000 };
+
+/* All zeros has none. A tab is a random number, and 0 is one that claims nothing. */
+struct spot_claims {
+    struct spot_claim {
+        uint64_t tab, until_ms;
+        uint32_t place;
+    } of[SPOT_CLAIMS_MAX];
+    uint64_t now_ms; /* the owner keeps it */
+};
+
+bool spot_claims_is_taken(const struct spot_claims *claims, uint64_t tab, uint32_t place);
+uint32_t spot_claims_count_others(const struct spot_claims *claims, uint64_t tab);
+void spot_claims_release(struct spot_claims *claims, uint64_t tab);
+/* In place of the tab's earlier one. It gets none if another tab has that place, or if too many are open. */
+void spot_claims_take(struct spot_claims *claims, uint64_t tab, uint32_t place);
+
+#endif
