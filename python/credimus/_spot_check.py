@@ -326,8 +326,8 @@ class SpotCheck:
                 Or reviews contradict each other.
 
         Warns:
-            UserWarning: Answers are blank, or no class. They count as mistakes. Or the sample was drawn for other terms,
-                or the report has a warning.
+            UserWarning: Answers are blank, or no class. They count as mistakes. Or the sample was drawn for other
+                terms, or the report has a warning.
         """
         source, stamp = sample if isinstance(sample, Sample) else Sheet(sample), _library.Stamp()
         call(library.credimus_stamp_read, text := source.draw.encode(), len(text), stamp)

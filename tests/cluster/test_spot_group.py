@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 from checked_jury import CLASSES, CheckedJury
-from cluster import Cluster
+from cluster import Cluster, Refused
 from test_spot_check import Batch
 from test_spot_page import Page
 
@@ -113,10 +113,13 @@ class InAGroup(Batch):
         class Relay(BaseHTTPRequestHandler):
             def do_GET(self) -> None:
                 body = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "null")
-                reply = jury.checker.request(self.command, self.path, body)
-                for i, case in enumerate(reply["sample"] if "sample=true" in self.path else ()):
+                try:
+                    status, reply = 200, jury.checker.request(self.command, self.path, body)
+                except Refused as refusal:  # a member that is still busy is asked again
+                    status, reply = refusal.code, refusal.body.encode()
+                for i, case in enumerate(reply["sample"] if status == 200 and "sample=true" in self.path else ()):
                     case["subject"] = f"case {i % 20}"
-                self.send_response_only(200)
+                self.send_response_only(status)
                 self.end_headers()
                 self.wfile.write(reply if isinstance(reply, bytes) else json.dumps(reply).encode())
 
