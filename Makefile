@@ -208,7 +208,7 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	    case $$? in 0) ;; 77) skipped="$$skipped $$test";; *) failed="$$failed $$test";; esac; \
 	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; test -z "$$skipped" || echo "skipped:$$skipped"
 
-demo: ## run a demo on this machine: eight members' models label digits, two lie, and the group signs the table
+demo: ## run a demo on this machine: eight members reach right verdicts, while two lie and lose their weight
 	$(ENSURE) build
 	$(call configure,$(QUICK),$(QUICK_OPTIONS) -Dtests=false)
 	@$(NINJA) $(QUICK) credimus

@@ -1,4 +1,4 @@
-"""The demo tells of models' verdicts on three screens, and its whole story with --all. It leaves neither a process nor a directory: not when all
+"""The demo tells of questions, a spot check and a list in under 90 lines, and its whole story with --all. It leaves neither a process nor a directory: not when all
 is well, not when a member dies, not when it is interrupted."""
 import atexit
 import csv
@@ -19,7 +19,7 @@ from cluster import WATCHDOG_S, Cluster
 
 BINARY = os.path.abspath(os.environ.get("CREDIMUS") or "build/credimus")
 SECONDS = 500  # a watchdog against hanging
-LINES_MAX, COLUMNS_MAX = 3 * 25, 100
+LINES_MAX, COLUMNS_MAX = 89, 100
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples" / "models"
 NEXT = "What to try next"
 
@@ -111,14 +111,17 @@ def works(*command):
 def check_short_story():
     said = Demo().end(0)
     check_size(said)
-    check_said(said, "1. Eight members label 600", "OK the table of spot check 1", "At most 1 in 20 of the unchecked cases", "2 of 8 members lie",
-               "0 % of 200 m1 0.", "0 % of 200 m2", "they give the same sample and table here", "an average over all draws", "the signed table", "averaging the eight scores",
-               "REFUSED forged-digits.cert: its rows are not",
+    check_said(said, "1. Eight members face a question",
                "tails | heads", f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads",
                "1 question in 99 gets a wrong verdict, even if 2 of 8",
-               "6. The group also keeps a block list", "203.0.113.9 listed reported by m2 m5 m6", "bank.example not listed reported by m0 m1",
+               "the verdict heads tails heads heads tails tails heads tails tails heads heads tails",
+               f"weight of m0 and m1{' 1.00' * 6} 0.83 0.67 0.50 0.33 0.17 0.00", f"weight of the others{' 1.00' * 12}",
+               "m0, m1 keep opposing verdicts", "OK a report by m0", "observation flip 500", "signed vector clock", "REFUSED forged-lie.cert",
+               "4. The same group labels 600", "OK the table of spot check 1", "At most 1 in 20 of the unchecked cases", "2 of 8 members lie",
+               "0 % of 200 m1 0.", "0 % of 200 m2", "they give the same sample and table here", "an average over all draws", "the signed table", "averaging the eight scores",
+               "7. The group also keeps a block list", "203.0.113.9 listed reported by m2 m5 m6", "bank.example not listed reported by m0 m1",
                "ads.example not listed", "credimus demo --all")
-    assert "\n7. " not in said, said
+    assert "\n8. " not in said, said
 
 
 def check_error_rates(said, kept):
@@ -151,7 +154,7 @@ def check_firewall(said):
 
 def check_interrupted():
     """While the group starts, and while it runs. With --all, the demo can't end before the signal comes."""
-    for words, number in (("1. Eight members", signal.SIGTERM), ("2. The group draws", signal.SIGINT)):
+    for words, number in (("1. Eight members", signal.SIGTERM), ("5. The group draws", signal.SIGINT)):
         demo = Demo("--all")
         demo.read_until(words)
         if "draws" in words:
@@ -173,7 +176,7 @@ def check_interrupted_while_a_command_waits():
 def check_killed():
     """The kernel ends the members, the stopped ones too. The directory stays: nobody is left to remove it."""
     demo = Demo("--all")
-    demo.read_until("2. The group draws")
+    demo.read_until("5. The group draws")
     demo.pause_two()
     demo.process.kill()
     demo.process.communicate(timeout=SECONDS)
@@ -218,7 +221,7 @@ def check_whole_story_kept():
         said = Demo("--all", "--keep", kept).end(0)
         check_error_rates(said, kept)
         check_firewall(said)
-        check_said(said, "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1", "198.51.100.77 203.0.113.9 login-harbor.example",
+        check_said(said, "REFUSED forged-digits.cert: its rows are not", "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1", "198.51.100.77 203.0.113.9 login-harbor.example",
                    "REFUSED shortened.cert", "$ credimus report alone/m0 192.0.2.91 1 reported", "$ credimus unban alone/m0 192.0.2.91",
                    "decided: malicious", "members would have to lie", "PROVEN m0", "from 1 to 0",
                    "provisional: decided", "Missing: m0, m7.", "the verdict is final at all 8 members", "OK Is 198.51.100.77",

@@ -23,8 +23,8 @@ enum { OPTION_ALL, OPTION_WEB, OPTION_KEEP, OPTION_BASE_PORT };
 enum { ROOM_BYTES = 64, PORT_LAST = 60000, FTW_DESCRIPTORS = 8, SERVE_MS = 1000, SIGNALLED = 128 };
 
 static const struct option_spec options[] = {
-    {"all", NULL, "go on with more steps: a firewall, loud lies, a member that is caught, a partition and a number",
-     0},
+    {"all", NULL,
+     "go on with more steps: forgeries, a firewall, loud lies, a member that is caught, a partition and a number", 0},
     {"web", NULL, "keep the members running until Ctrl-C, so you can open their web page", 0},
     {"keep", "DIR", "create the group in this directory and keep it (default: a temporary one)", 0},
     {"base-port", "P", "use ports P to P + 8 and P + 1000 to P + 1008 (default: the first free range)", 0},
@@ -187,7 +187,7 @@ static int demo_run_command(const struct invocation *invocation) {
 const struct command command_demo = {
     .name = "demo",
     .arguments = "",
-    .help = "Run a demo on this machine: models' verdicts, although two lie",
+    .help = "Run a demo on this machine: right verdicts, although two lie",
     .more = "Each member is a separate process on 127.0.0.1, in a temporary directory. "
             "Everything is cleaned up when the demo ends or is interrupted.\n"
             "Exit status 0 means that every step went as described.",

@@ -36,6 +36,7 @@ enum { DEMO_LIARS = 2, DEMO_ARGUMENTS_MAX = 10 };
 #define DEMO_LIST            "list.cert"
 #define DEMO_VERDICT         "verdict.cert"
 #define DEMO_PROOF           "m0.proof"
+#define DEMO_REPORT          "lie.cert"
 
 /* A subject that only the liars report, and one that is listed. */
 #define DEMO_FRAMED  "bank.example"
@@ -55,10 +56,12 @@ struct demo {
     struct processes processes;
     struct client *clients[DEMO_SERVERS]; /* NULL until they are needed */
     char question[QUESTION_TEXT_BYTES];   /* the one that the chapter is about */
-    uint32_t teller;                      /* the member that reports on it next */
-    const struct demo_host *host;         /* during its chapter */
-    const struct demo_entry *entry;       /* the one that is waited for */
-    uint32_t rounds;                      /* how often m0 and its copy have spoken */
+    char first_question[QUESTION_TEXT_BYTES];
+    uint32_t coins;                 /* how many have been asked about */
+    uint32_t teller;                /* the member that reports on it next */
+    const struct demo_host *host;   /* during its chapter */
+    const struct demo_entry *entry; /* the one that is waited for */
+    uint32_t rounds;                /* how often m0 and its copy have spoken */
 };
 
 /* --- what a chapter does (demo_group.c). Each that returns an int: COMMAND_DONE, or what the command shall return after
@@ -75,6 +78,8 @@ int demo_start_group(struct demo *demo);
 void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFIG_PATH_BYTES]);
 /* Into the demo's directory. */
 int demo_write_file(struct demo *demo, const char *name, struct slice bytes);
+/* Flips bits in the base64 of a certificate's line, such as "\nitem ", `offset` bytes after `mark` begins. False if there is no such byte. */
+bool demo_forge(struct reply *certificate, const char *line, const char *mark, size_t offset, uint8_t bits);
 void demo_close_clients(struct demo *demo);
 
 /* Calls a member's API; a body makes it a POST, and is consumed. Anything but a 2xx reply ends the story with an
@@ -103,6 +108,8 @@ int demo_fail(const struct demo *demo, const char *format, ...) __attribute__((f
 /* Runs a command of this program in the demo's directory, its output indented below the command line. Ends the story unless
  * the exit status is `expected`. The words end with NULL. */
 int demo_run(struct demo *demo, int expected, const char *const words[DEMO_ARGUMENTS_MAX]);
+/* The same for one that must succeed, of which only the lines with these beginnings are printed. They end with NULL. */
+int demo_run_abridged(struct demo *demo, const char *const *shown, const char *const words[DEMO_ARGUMENTS_MAX]);
 /* The same, but prints nothing unless it ends the story. */
 int demo_run_unseen(struct demo *demo, int expected, const char *const words[DEMO_ARGUMENTS_MAX]);
 /* Its parts, for a command that goes on running. The second is for a child, and returns only if it fails. */
@@ -130,6 +137,8 @@ int demo_tell_forgery(struct demo *demo);
 int demo_tell_live(struct demo *demo);
 /* demo_coin.c */
 int demo_tell_coin(struct demo *demo);
+int demo_tell_dissent(struct demo *demo);
+int demo_tell_report(struct demo *demo);
 /* demo_questions.c. A body is consumed, and the question that was asked last is the one meant. */
 int demo_ask(struct demo *demo, json_t *body);
 int demo_report(struct demo *demo, uint32_t member, json_t *body);

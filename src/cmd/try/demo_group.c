@@ -13,6 +13,7 @@
 #include "cmd/terminal/output.h"
 #include "cmd/try/demo.h"
 #include "cmd/try/testnet.h"
+#include "codec/base64.h"
 #include "crypto/secret.h"
 #include "home/keys.h"
 #include "ledger/backup.h"
@@ -21,6 +22,8 @@
 
 /* Only guards against hangs; a loaded machine may be slow. */
 enum { WAIT_SECONDS = 180, LOOK_MS = 50, CALL_SECONDS = 30, SECRET_FILE_BYTES = 256 };
+/* A belief record of eight members has a few hundred bytes. */
+enum { DEMO_RECORD_BYTES = 8192 };
 
 void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFIG_PATH_BYTES]) {
     static const char *const folders[] = {[DEMO_COPY] = "m0-copy",
@@ -37,6 +40,21 @@ int demo_write_file(struct demo *demo, const char *name, struct slice bytes) {
     char path[CONFIG_PATH_BYTES];
     MUST(config_path(demo->directory, name, path, sizeof path));
     return output_write(demo->invocation, path, bytes);
+}
+
+bool demo_forge(struct reply *certificate, const char *line, const char *mark, size_t offset, uint8_t bits) {
+    uint8_t record[DEMO_RECORD_BYTES];
+    size_t bytes;
+    char *start = strstr(certificate->text, line);
+    if (start == NULL) return false;
+    start += strlen(line);
+    if (base64_decode(slice_of(start, strcspn(start, "\n")), record, sizeof record, &bytes) != STATUS_OK)
+        return false;
+    uint8_t *found = memmem(record, bytes, mark, strlen(mark));
+    if (found == NULL || offset >= bytes - (size_t)(found - record)) return false;
+    found[offset] ^= bits;
+    base64_encode(slice_of(record, bytes), start);
+    return true;
 }
 
 static enum status copy_secret(const char *from, const char *to, const char *name, struct config_detail *ret_detail) {

@@ -1,4 +1,4 @@
-/* The demo's chapters on the main job: from the members' predictions, past two liars, to a signed table with a bound on its errors.
+/* The demo's chapters on models: from the members' predictions, past two liars, to a signed table with a bound on its errors.
  *
  * Invariant: the group's draw is random, so these chapters demand only what holds for every sample. All else is printed as it comes. */
 #include <stdio.h>
@@ -72,14 +72,12 @@ static int models_import(struct demo *demo, const struct demo_digit *digits, uin
 
 int demo_tell_ballots(struct demo *demo) {
     demo_say(
-        "Each member is a process with its own key. Six have honest classifiers, of four kinds. "
-        "m0 and m1 always claim to be certain of the most tempting wrong digit. "
-        "The group agrees on an error rate of 1 in 20, and each member submits its model's probabilities, as m7 does here:");
+        "Real models seldom know their true likelihoods, so this takes a spot check, at an error rate of 1 in 20. "
+        "Six members have honest classifiers. m0 and m1 are certain of the most tempting wrong digit. Each submits its scores:");
     struct demo_digit *digits = digits_load();
     struct text truth = {0};
     digits_put_truth(&truth, digits);
     int code = models_write_text(demo, MODELS_TRUTH, &truth);
-    if (code == COMMAND_DONE) code = demo_start_group(demo);
     if (code == COMMAND_DONE) code = models_adopt_jury(demo);
     for (uint32_t i = 0; i < DEMO_MEMBERS && code == COMMAND_DONE; i++) code = models_import(demo, digits, i);
     free(digits);
@@ -121,9 +119,10 @@ int demo_tell_spot_check(struct demo *demo) {
     if (code != COMMAND_DONE) return code;
     demo_say("The members sign the table. Anybody can verify it offline, with their public keys in " GENESIS_FILE
              ":");
-    code =
-        demo_run(demo, COMMAND_DONE,
-                 DEMO_WORDS("verify", DEMO_DIGITS, "--genesis", GENESIS_FILE, "--topic", DEMO_JURY, "--spot-check"));
+    code = demo_run_abridged(
+        demo,
+        (const char *const[]){"OK", "At most", "That holds", "With 95", "MEMBER", "m", "It has", "signed", NULL},
+        DEMO_WORDS("verify", DEMO_DIGITS, "--genesis", GENESIS_FILE, "--topic", DEMO_JURY, "--spot-check"));
     return code == COMMAND_DONE ? models_explain_weights(demo) : code;
 }
 

@@ -9,14 +9,12 @@
 #include "base/check.h"
 #include "cmd/try/demo.h"
 #include "cmd/try/testnet.h"
-#include "codec/base64.h"
 #include "quorum/quorum.h"
 #include "wire/item.h"
 
 /* m0 and m1 lie, m0 runs the copy; m0 and m7 are cut off, so that what is left is a quorum with a liar in it. */
 enum { GUILTY = 0, ASKER = 2, READER = 3, CUT_FIRST = 0, CUT_SECOND = 7, BORNE = 2 };
-/* Of texts; a belief record of eight members has a few hundred bytes. */
-enum { NAT_BYTES = 16, RECORD_BYTES = 8192 };
+enum { NAT_BYTES = 16 };
 
 #define FIRST_TITLE  "Is login-harbor.example malicious?"
 #define SECOND_TITLE "Is 203.0.113.9 part of it?"
@@ -387,33 +385,12 @@ int demo_tell_healing(struct demo *demo) {
 
 /* --- the certificate --- */
 
-/* Changes the last digit of the address in the record that the members signed for. False when it is not there. */
-static bool story_forge_certificate(struct reply *certificate, char *ret_before, char *ret_after) {
-    static const char line[] = "\nbelief ";
-    uint8_t record[RECORD_BYTES];
-    size_t bytes;
-    char *start = strstr(certificate->text, line);
-    if (start == NULL) return false;
-    start += strlen(line);
-    struct slice text = slice_of((const uint8_t *)start, strcspn(start, "\n"));
-    if (base64_decode(text, record, sizeof record, &bytes) != STATUS_OK) return false;
-    uint8_t *title = memmem(record, bytes, THIRD_TITLE, strlen(THIRD_TITLE));
-    if (title == NULL) return false;
-    uint8_t *digit = title + strcspn(THIRD_TITLE, "7");
-    *ret_before = (char)*digit;
-    *digit ^= 1;
-    *ret_after = (char)*digit;
-    base64_encode(slice_of(record, bytes), start);
-    return true;
-}
-
-static int judge_certificates(struct demo *demo, const char *before, const char *after) {
+static int judge_certificates(struct demo *demo) {
     int code = demo_run(demo, 0, DEMO_WORDS("verify", DEMO_VERDICT, "--genesis", GENESIS_FILE, "--expect", "yes"));
     if (code != COMMAND_DONE) return code;
     demo_say("A certificate holds signatures over one root, and the hashes that link that root to the verdict. "
              "If you trust the genesis file, you need to trust nobody else. "
-             "Now we change one byte in a copy: %s becomes %s in the title.",
-             before, after);
+             "Now we change one byte in a copy: 7 becomes 6 in the title.");
     code = demo_run(demo, COMMAND_REFUSED, DEMO_WORDS("verify", FORGED, "--genesis", GENESIS_FILE));
     if (code != COMMAND_DONE) return code;
     demo_say("The changed verdict no longer hashes to the root that the members signed.");
@@ -423,14 +400,13 @@ static int judge_certificates(struct demo *demo, const char *before, const char 
 int demo_tell_verdict(struct demo *demo) {
     char path[128];
     struct reply reply;
-    char before[] = "?";
-    char after[] = "?";
     (void)snprintf(path, sizeof path, "/v1/certificates/%s", demo->question);
     int code = demo_call(demo, READER, path, NULL, &reply);
     if (code != COMMAND_DONE) return code;
     size_t bytes = reply.bytes;
     code = demo_write_file(demo, DEMO_VERDICT, slice_of(reply.text, reply.bytes));
-    bool is_forged = code == COMMAND_DONE && story_forge_certificate(&reply, before, after);
+    bool is_forged =
+        code == COMMAND_DONE && demo_forge(&reply, "\nbelief ", THIRD_TITLE, strcspn(THIRD_TITLE, "7"), '7' ^ '6');
     if (is_forged) code = demo_write_file(demo, FORGED, slice_of(reply.text, reply.bytes));
     reply_free(&reply);
     if (code == COMMAND_DONE && !is_forged) code = demo_fail(demo, "the certificate does not contain the verdict");
@@ -438,7 +414,7 @@ int demo_tell_verdict(struct demo *demo) {
     demo_say("m%d hands out a certificate for the verdict, %zu bytes long. "
              "Checking it needs only the genesis file, not a running member.",
              READER, bytes);
-    return judge_certificates(demo, before, after);
+    return judge_certificates(demo);
 }
 
 /* --- a number --- */

@@ -69,12 +69,23 @@ static int demo_collect(struct demo *demo, const char *const words[DEMO_ARGUMENT
     return code;
 }
 
-static void demo_print_output(const char *output) {
-    while (*output != '\0') {
-        int bytes = (int)strcspn(output, "\n");
-        (void)printf("%*s%.*s\n", bytes > 0 ? 2 * INDENT : 0, "", bytes, output);
-        output += bytes + (output[bytes] == '\n');
+static bool demo_is_shown(const char *text, const char *const *shown) {
+    while (shown != NULL && *shown != NULL && strncmp(text, *shown, strlen(*shown)) != 0) shown++;
+    return shown == NULL || *shown != NULL;
+}
+
+/* `shown` is NULL for all lines, which are then left as they are. */
+static void demo_print_output(char *output, const char *const *shown) {
+    for (char *line; (line = strsep(&output, "\n")) != NULL && (output != NULL || *line != '\0');) {
+        const size_t blanks = strspn(line, " "), indent = *line != '\0' ? 2 * INDENT + blanks : 0;
+        if (!demo_is_shown(line + blanks, shown)) continue;
+        (void)printf("%*s", (int)indent, "");
+        if (shown != NULL && indent + strlen(line + blanks) > COLUMNS)
+            screen_print_wrapped(stdout, line + blanks, indent, COLUMNS);
+        else
+            (void)puts(line + blanks);
     }
+    if (shown != NULL) (void)printf("%*s...\n", 3 * INDENT, "");
     (void)fflush(stdout);
 }
 
@@ -85,14 +96,15 @@ void demo_print_command(const struct demo *demo, const char *const words[DEMO_AR
     (void)fflush(stdout);
 }
 
-static int demo_execute(struct demo *demo, bool is_shown, int expected, const char *const words[DEMO_ARGUMENTS_MAX]) {
+static int demo_execute(struct demo *demo, bool is_shown, const char *const *shown, int expected,
+                        const char *const words[DEMO_ARGUMENTS_MAX]) {
     char output[OUTPUT_BYTES] = "";
     int status = -1;
     int code = demo_collect(demo, words, output, &status);
     if (code != COMMAND_DONE) return code;
     if (is_shown || status != expected) {
         demo_print_command(demo, words);
-        demo_print_output(output);
+        demo_print_output(output, status == expected ? shown : NULL);
     }
     /* A member that has ended is the better explanation. */
     code = demo_attend(demo, 0);
@@ -101,11 +113,15 @@ static int demo_execute(struct demo *demo, bool is_shown, int expected, const ch
 }
 
 int demo_run(struct demo *demo, int expected, const char *const words[DEMO_ARGUMENTS_MAX]) {
-    return demo_execute(demo, true, expected, words);
+    return demo_execute(demo, true, NULL, expected, words);
+}
+
+int demo_run_abridged(struct demo *demo, const char *const *shown, const char *const words[DEMO_ARGUMENTS_MAX]) {
+    return demo_execute(demo, true, shown, COMMAND_DONE, words);
 }
 
 int demo_run_unseen(struct demo *demo, int expected, const char *const words[DEMO_ARGUMENTS_MAX]) {
-    return demo_execute(demo, false, expected, words);
+    return demo_execute(demo, false, NULL, expected, words);
 }
 
 void demo_say(const char *format, ...) {

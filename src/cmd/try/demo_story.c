@@ -1,4 +1,5 @@
-/* A stranger gives the demo three screens. They go to models' verdicts under attack, and a few lines to the block list; the rest of the story waits for --all. */
+/* The order of the demo's chapters. A stranger gives it under 90 lines: questions under attack, a signed spot check, and a word on the block list.
+ * The rest waits for --all. */
 #include <errno.h>
 #include <stdio.h>
 
@@ -10,12 +11,14 @@ static const struct {
     int (*tell)(struct demo *demo);
     bool is_further; /* told only with --all */
 } chapters[] = {
-    {"Eight members label 600 handwritten digits, and two of them lie", demo_tell_ballots, false},
+    {"Eight members face a question, and two tell a thousand small lies each", demo_tell_coin, false},
+    {"The liars are named, and lose their weight", demo_tell_dissent, false},
+    {"Anybody can check one report, offline", demo_tell_report, false},
+    {"The same group labels 600 handwritten digits, and the same two lie", demo_tell_ballots, false},
     {"The group draws a sample of 200, and decides the rest", demo_tell_spot_check, false},
     {"How wrong is the table really?", demo_tell_errors, false},
-    {"A forged table is refused", demo_tell_forged_table, false},
-    {"The same two tell a thousand small lies", demo_tell_coin, false},
     {"The group also keeps a block list", demo_tell_lists, false},
+    {"A forged table is refused", demo_tell_forged_table, true},
     {"The liars shield an address", demo_tell_liars, true},
     {"Anybody can check the list, offline", demo_tell_forgery, true},
     {"Three see an attacker, and a firewall drops it", demo_tell_live, true},
@@ -33,6 +36,8 @@ static void story_print_commands(const struct demo *demo) {
     const char *us = program_invocation_name;
     const char *directory = demo->directory;
     (void)printf("What to try next:\n");
+    (void)printf("    %s verify %s/%s --genesis %s/%s --report\n", us, directory, DEMO_REPORT, directory,
+                 GENESIS_FILE);
     (void)printf("    %s verify %s/%s --genesis %s/%s --topic " DEMO_JURY " --spot-check --format csv\n", us,
                  directory, DEMO_DIGITS, directory, GENESIS_FILE);
     (void)printf("    %s spot-check %s/%s --genesis %s/%s --report %s/report.html -o %s/labels.csv\n", us, directory,
@@ -50,7 +55,7 @@ static void story_print_commands(const struct demo *demo) {
                      directory, demo->base_port + TESTNET_API_PORT_OFFSET + 1u);
     }
     (void)printf("    %s why %s/m1 " DEMO_FRAMED "\n    %s overlap %s/m1\n", us, directory, us, directory);
-    (void)printf("    %s status %s/m1 --cluster\n", us, directory);
+    (void)printf("    %s members %s/m1\n    %s status %s/m1 --cluster\n", us, directory, us, directory);
     if (demo->is_web) (void)printf("    kill -STOP $(cat %s/m7/pid)      # -CONT resumes it\n", directory);
 }
 
@@ -66,7 +71,7 @@ static void story_end(const struct demo *demo) {
 
 int demo_tell(struct demo *demo) {
     (void)printf(
-        "Credimus turns models' scores into verdicts, at an error rate that you choose. All this runs here.\n\n");
+        "Credimus is Bayesian consensus that tolerates Byzantine members. All this runs on your machine.\n\n");
     for (size_t i = 0; i < sizeof chapters / sizeof chapters[0]; i++) {
         if (chapters[i].is_further && !demo->is_whole) break;
         (void)printf("%s%zu. %s%s\n", demo->has_colour ? "\033[1m" : "", i + 1, chapters[i].title,
