@@ -31,16 +31,16 @@ static bool is_help(const char *word) {
 
 #define MAIN_USAGE                                                                                                   \
     "usage: credimus COMMAND [arguments] [options]\n"                                                                \
-    "Verdicts with a bound on their errors, although some members lie.\n"
+    "Bayesian consensus that tolerates Byzantine members.\n"
 
 /* What people type first, in that order. A command's `help` has 63 columns there. */
 static const struct {
     const char *heading;
     const struct command *commands[8];
 } main_ways[] = {
-    {"To turn models' scores into verdicts", {&command_spot_check, &command_combine, &command_fit}},
     {"To decide as a group, with a certificate",
      {&command_testnet_up, &command_import, &command_ask, &command_tell, &command_certificate, &command_verify}},
+    {"To turn models' scores into verdicts", {&command_spot_check, &command_combine, &command_fit}},
     {"To protect servers with one block list",
      {&command_setup_member, &command_setup_host, &command_status, &command_why, &command_unban, &command_allow,
       &command_backup, &command_setup_restore}},

@@ -26,7 +26,7 @@ cmd_library_sources = files(
   'setup/enrolling.c', 'setup/host.c', 'setup/host_choices.c', 'setup/host_settings.c',
   'setup/inviting.c', 'setup/own_addresses.c', 'setup/own_member.c', 'setup/site.c', 'setup/ticket.c', 'setup/undo.c',
   # Run a member and diagnose it.
-  'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
+  'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/purpose.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
   'operate/health.c', 'operate/health_look.c', 'operate/health_view.c', 'operate/glance.c', 'operate/notifier.c',
   'operate/status.c', 'operate/traffic_view.c', 'operate/trouble.c',
   # Who may use a member's API.

@@ -40,7 +40,7 @@ def by_url(cluster: Cluster, one: Member, other: Member) -> list[str]:
     cluster.run("certificate", "--url", url, ids[2], "-o", certificate)
     cluster.run("verify", certificate, "--genesis", cluster.genesis)
     assert "epoch 0: 4 members" in cluster.run("member", "list", "--url", url)
-    assert "place 0, 4 members" in cluster.run("status", "--url", url)
+    assert "m0, in a group of 4 members" in cluster.run("status", "--url", url)
     roster = cluster.run("roster", "save", "--url", url, "-o", os.path.join(cluster.directory, "roster"), expect=1)
     assert "have not changed since the genesis" in roster, roster
     assert "m3  127.0.0.1" in cluster.run("group", "save", "--url", url, os.path.join(cluster.directory, "group.json"))

@@ -195,9 +195,9 @@ def reputations(cluster):
     assert reputation[0] == 1 and min(reputation[:LIAR]) > 0.98, reputation
     assert reputation[LIAR] < 0.95 and tables[0][LIAR]["weight"] < 0.95, reputation
     shown = cluster.run("members", cluster.members[0].directory)
-    rows = shown.splitlines()[1:]
+    rows = shown.split("  WHY\n")[1].splitlines()
     assert "scored 22.4 % on 2 canaries" in rows[LIAR] and "canar" not in rows[0], shown
-    assert "Lists ignore fractions of weight" in shown, shown
+    assert "a member counts in full unless" in shown, shown
     return reputation
 
 

@@ -44,7 +44,11 @@ def a_broken_bound_is_a_trouble_and_closes_the_gate(jury: CheckedJury, chance: r
     assert day(jury, chance, HARMFUL) == "broken" and troubles(other) == {"check_broken": "warning"}
     assert "calls the jury's bound broken" in gate(jury, *within, expect=3)
     assert "OK" in gate(jury, expect=0)
-    assert "calls the bound on immediate verdicts broken" in jury.group.run("status", other.directory)
+    said = jury.group.run("status", other.directory)
+    assert "calls the bound on immediate verdicts broken" in said and " verdicts; " in said, said
+    table = jury.group.run("members", other.directory).split("jury pay:")[1].split("\n\n")[0]
+    assert table.count("  right in ") == len(jury.group.members), table
+    assert "last_check" not in jury.group.run("status", other.directory, "--json")
     assert day(jury, chance, SURE, size=40) == "unclear"
     assert troubles(other) == {"check_broken": "warning", "check_unclear": "ok"}
     assert "unclear" in gate(jury, *within, expect=3)

@@ -29,7 +29,8 @@ def the_help_fits_one_screen(cluster: Cluster) -> None:
 
     short, whole = cluster.run("help"), names(cluster.run("help", "all"))
     assert len(short.splitlines()) < 24 and max(map(len, short.splitlines())) <= 80, short
-    assert names(short)[:5] == ["spot-check", "combine", "fit", "testnet up", "import"], short
+    assert names(short)[:5] == ["testnet up", "import", "ask", "tell", "certificate"], short
+    assert names(short)[6:9] == ["spot-check", "combine", "fit"], short
     assert names(short)[-8:-5] == ["setup member", "setup host", "status"], short
     assert {"allow", "backup", "setup restore", "ask", "tell", "verify"} <= set(names(short)) < set(whole), short
     for name in whole:
@@ -47,7 +48,9 @@ def a_plain_list_needs_no_option(cluster: Cluster) -> None:
         assert notes.endswith(": 3 added, 0 removed, 0 unchanged\n"), notes
     cluster.settle()
     status = run(cluster, "status", "m0")[0]
-    assert status.startswith("OK: all is well\n\nlist threats: 3 listed, 0 disputed, of 3 reported\n"), status
+    health, purpose, topics, *_ = status.split("\n\n")
+    assert health == "OK: all is well" and purpose.startswith("This group keeps one block list.\n"), status
+    assert topics.startswith("list threats: 3 listed, 0 disputed, of 3 reported\n"), status
     assert "question" not in status, status
     run(cluster, "retract", "m0", ENTRIES[0], "unknown", "--topic", "threats")
 

@@ -37,7 +37,14 @@ with Cluster(4) as cluster:
     said = cluster.run("verify", saved, "--genesis", cluster.genesis)
     assert "open: no answer leads\n" in said and "about tx-10\n" in said, said
     assert next(csv.DictReader(run("export", one, "--format", "csv").splitlines()))["subject"] == "tx-10"
-    assert run("status").splitlines()[2] == "questions: 3 open or recent"
+    said = run("status")
+    assert said.splitlines()[2:6] == [
+        "This group answers questions.",
+        "A decision takes 3/4 of the 4 members, and at most 1 of them may lie.",
+        "",
+        "questions: 3 open or recent",
+    ], said
+    assert "list" not in said, "a list that nobody has used is no news"
 
     for member in cluster.members[2:]:
         member.kill()

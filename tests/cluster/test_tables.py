@@ -152,7 +152,9 @@ def a_token_for_lists_sees_no_table() -> None:
 
 
 def bad_partners_are_named() -> None:
-    assert run("status").startswith("OK: all is well\n\njury t: 7 of 8 cases decided, at 1 in 20\n"), run("status")
+    said = run("status")
+    assert said.startswith("OK: all is well\n\nThis group labels cases in one jury.\n"), said
+    assert "\n\njury t: 7 of 8 cases decided, at 1 in 20\n" in said, said
     for member in cluster.members:
         cast([member], {f"day{i}": "mule" if member.number == 2 else "legit" for i in range(DAY)})
     assert re.search(rf"\nm2 +{DAY + 8} +0 +{DAY}  WARNING", run("members"))

@@ -83,11 +83,12 @@ def a_quorum_adopts_a_topic(cluster: Cluster) -> None:
     first = cluster.members[0]
     assert "would work" in cluster.run("topic", "propose", first.directory, "spam", "--min-support", "5")
     assert "no topic spam" in cluster.run("topic", "vote", first.directory, "spam", "none")
-    assert "1 of the 3 votes" in cluster.run("topic", "propose", first.directory, "spam", "--min-support", "1")
+    said = cluster.run("topic", "propose", first.directory, "spam", "--min-support", "1")
+    assert "1 of the 3 votes" in said and "Adopted" not in said, said
     cluster.settle()
     (proposal,) = first.get("/v1/topics")["proposals"]
-    for member in cluster.members[1:]:
-        cluster.run("topic", "vote", member.directory, "spam", proposal["proposal"])
+    told = [cluster.run("topic", "vote", it.directory, "spam", proposal["proposal"]) for it in cluster.members[1:]]
+    assert [it.startswith("Adopted: ") for it in told[:2]] == [False, True], told
     cluster.settle()
     assert first.get("/v1/topics")["proposals"] == []
     tell(cluster.members[:2], "spam.example", "1.4", "spam")

@@ -44,7 +44,8 @@ def a_station_that_is_off_is_named(cluster: Cluster) -> None:
     cluster.wait_until(lambda: first.get("/v1/members")["members"][2]["alarmed"], "the station is alarmed")
     cluster.settle()
     words = "off by more than the tolerance in 30 of its last 30 rounds of room (topic heat)"
-    assert [words in line for line in cluster.run("members", first.directory).splitlines()[1:5]] == [0, 0, 1, 0]
+    rows = cluster.run("members", first.directory).split("  WHY\n")[1].splitlines()
+    assert [words in line for line in rows[:4]] == [0, 0, 1, 0]
     assert f"m2 was {words}" in run(cluster.directory, "", "series", first.directory, "--topic", "heat").stderr
     metric = 'credimus_series_missed_rounds{topic="heat",subject="room",member="2",name="m2"} 30\n'
     assert metric in first.get("/metrics").decode()

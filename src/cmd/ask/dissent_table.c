@@ -42,12 +42,14 @@ static void dissent_table_print_row(const json_t *members, const json_t *member,
 
 void dissent_table_print(const json_t *members, int name_columns) {
     if (!json_is_object(json_object_get(json_array_get(members, 0), "dissent"))) return;
-    (void)printf("\n%-*s  %6s  %7s  %11s  %s\n", name_columns, "DEFAULT QUESTIONS", "WEIGHT", "STRIKES",
-                 "WEIGHT HERE", "OPPOSED VERDICTS");
+    (void)puts("\nOn questions, a member loses weight if it keeps opposing verdicts:");
+    (void)printf("%-*s  %6s  %7s  %11s  %s\n", name_columns, "DEFAULT QUESTIONS", "WEIGHT", "STRIKES", "WEIGHT HERE",
+                 "OPPOSED VERDICTS");
     for (size_t i = 0; i < json_array_size(members); i++)
         dissent_table_print_row(members, json_array_get(members, i), name_columns);
     (void)printf(
-        "\nSTRIKES is the number of opposed verdicts that a third of the members count as askers. Above %d it costs weight, and at %d all.\n"
+        "OPPOSED VERDICTS counts them among each asker's latest questions.\n"
+        "STRIKES is the count that a third of the members have reached as askers. Above %d it costs weight, and at %d all.\n"
         "WEIGHT HERE holds on this member's own questions without a subject, where its own count is enough.\n",
         DISSENT_CALM, DISSENT_ALARM);
 }

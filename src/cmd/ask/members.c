@@ -8,6 +8,7 @@
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
 #include "cmd/lists/influence_view.h"
+#include "cmd/operate/purpose.h"
 #include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/screen.h"
@@ -131,42 +132,77 @@ static void members_print_clock(const json_t *members, const json_t *clock) {
 /* A member on an earlier release has neither counts nor clocks. */
 static void members_print_conduct(const json_t *answer, const json_t *members) {
     if (json_object_get(answer, "challenges") == NULL) return;
-    (void)printf("\n%-*s  %6s  %6s  %6s  %s\n", NAME_COLUMNS, "CHALLENGES", "RIGHT", "WRONG", "MISSED",
-                 "SIGNED CLOCK");
+    (void)puts("\nNow and then, each member is challenged to show that it holds the log and computes correctly.");
+    (void)printf("%-*s  %6s  %6s  %6s  %s\n", NAME_COLUMNS, "CHALLENGES", "RIGHT", "WRONG", "MISSED", "SIGNED CLOCK");
     for (size_t i = 0; i < json_array_size(members); i++) {
         const json_t *member = json_array_get(members, i);
         members_print_challenges(reply_text(member, "name", "?"), member);
         members_print_clock(members, json_object_get(member, "clock"));
     }
-    members_print_challenges("(all, ever)", answer);
-    (void)printf(
-        "\n\nA clock is a vector clock: the newest batch of each member, in this order, that its owner has signed as seen.\n");
+    members_print_challenges("all, ex-members too", answer);
+    (void)puts(
+        "\nSIGNED CLOCK is a vector clock: for each member in this order, the number of its newest batch of reports\n"
+        "that this row's member has signed as seen.");
     if (reply_whole(answer, "rules") < RULES_MEMBER_ANSWERS)
         (void)printf("Each member's answers are counted from rules %d on.\n", RULES_MEMBER_ANSWERS);
 }
 
+static bool members_is_proven(const json_t *member) { return reply_text(member, "proof", NULL) != NULL; }
+
+static bool members_opposes(const json_t *member) {
+    return json_is_true(json_object_get(json_object_get(json_object_get(member, "dissent"), "here"), "alarmed"));
+}
+
+/* Returns how many it has named. `predicates` are for one, and for several. */
+static size_t members_name(const json_t *members, bool (*is_meant)(const json_t *member),
+                           const char *const predicates[2]) {
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(members); i++)
+        if (is_meant(json_array_get(members, i)))
+            (void)printf("%s%s", count++ > 0 ? ", " : "",
+                         screen_name(reply_text(json_array_get(members, i), "name", "?")));
+    if (count > 0) (void)printf(" %s.\n", predicates[count > 1]);
+    return count;
+}
+
+static void members_print_summary(const json_t *answer, const json_t *members) {
+    static const char *const proven[] = {"is proven to have cheated, and its evidence counts for nothing",
+                                         "are proven to have cheated, and their evidence counts for nothing"};
+    static const char *const opposing[] = {"keeps opposing verdicts", "keep opposing verdicts"};
+    (void)puts("A member's weight says how much its evidence counts, from 0 to 1. All compute it from the same log.");
+    purpose_print_faults(answer);
+    if (members_name(members, members_is_proven, proven) == 0) (void)puts("No member is proven to have cheated.");
+    (void)members_name(members, members_opposes, opposing);
+}
+
 static void members_print_table(const json_t *answer) {
     const json_t *members = json_object_get(answer, "members");
+    const long long rules = reply_whole(answer, "rules");
+    members_print_summary(answer, members);
+    dissent_table_print(members, NAME_COLUMNS);
+    (void)putchar('\n');
+    if (rules >= RULES_DISSENT)
+        (void)puts("Series, juries without an error rate, and questions with --evidence have these weights:");
     (void)printf("%-*s  %6s  %10s  %9s  %14s  %s\n", NAME_COLUMNS, "MEMBER", "WEIGHT", "REPUTATION", "SUSPICION",
                  "REVEALED", "WHY");
     for (size_t i = 0; i < json_array_size(members); i++) members_print_row(json_array_get(members, i));
-    (void)printf("\nAt height %lld. REVEALED counts the member's own questions that have a verdict.\n",
-                 reply_whole(answer, "height"));
-    if (reply_whole(answer, "rules") >= RULES_WITNESSES)
-        (void)printf(
-            "Lists ignore fractions of weight: there a member counts in full, unless there is a proof against it.\n");
-    if (reply_whole(answer, "rules") >= RULES_DISSENT)
-        (void)printf(
-            "These weights hold in panels, pools, plain juries and series. Default questions have their own, below.\n");
-    else if (reply_whole(answer, "rules") >= RULES_TRIMMED)
+    (void)puts(
+        "REPUTATION falls if a member misses a challenge, or errs on a test question whose asker knows the answer.\n"
+        "SUSPICION rises while its reports stray from the others'. Both lower its WEIGHT.\n"
+        "REVEALED says for how many of its own ended questions it has shown whether they were such tests.");
+    if (rules >= RULES_WITNESSES)
+        (void)puts(
+            "In a block list or a jury with an error rate, a member counts in full unless it is proven to have cheated.\n"
+            "A spot check learns weights of its own, which `credimus verify` shows.");
+    if (rules >= RULES_TRIMMED && rules < RULES_DISSENT)
         (void)printf(
             "Before rules %d, a low weight does not weaken a liar on default questions, and nobody counts its dissent.\n",
             RULES_DISSENT);
-    rules_print(answer, members);
-    dissent_table_print(members, NAME_COLUMNS);
     case_view_print_jurors(json_object_get(answer, "juries"));
     members_print_conduct(answer, members);
     influence_view_print(members);
+    (void)printf("\nThis is as of block %lld of the log. The protocol's version is ", reply_whole(answer, "height"));
+    rules_print(answer, members);
 }
 
 static int members_run(const struct invocation *invocation) {
@@ -182,6 +218,7 @@ static int members_run(const struct invocation *invocation) {
         if (invocation->json) {
             reply_print(reply.json);
         } else {
+            case_view_add_last_checks(client, json_object_get(reply.json, "juries"));
             members_print_table(reply.json);
         }
         reply_free(&reply);
@@ -194,12 +231,13 @@ const struct command command_members = {
     .name = "members",
     .arguments = "MEMBER_DIR",
     .help = "Show each member's weight, reputation, suspicion and proofs of misbehaviour",
-    .more = "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
-            "challenges and revealed canaries; suspicion from detectors that every member computes from the log.\n"
-            "Default questions have weights of their own, which fall as a member keeps opposing verdicts.\n"
-            "A table for each jury counts the cases that each member answered, missed and contradicted.\n"
-            "The next table has each member's answers to challenges, and its signed vector clock.\n"
-            "A further table for each list shows what each member holds back, cuts out, covers and takes up.",
+    .more =
+        "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
+        "challenges and revealed canaries; suspicion from detectors that every member computes from the log.\n"
+        "Default questions have weights of their own, in the first table, which fall as a member keeps opposing verdicts.\n"
+        "A table for each jury counts the cases that each member answered, missed and contradicted.\n"
+        "The next table has each member's answers to challenges, and its signed vector clock.\n"
+        "A further table for each list shows what each member holds back, cuts out, covers and takes up.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

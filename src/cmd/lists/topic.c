@@ -28,28 +28,53 @@ static void topic_print_names(const json_t *names, const char *separator) {
 
 static void topic_print_checkers(const json_t *checkers) {
     if (checkers == NULL) return;
-    (void)printf("  A spot check's table keeps that bound even if cases drift, and needs no known answers.\n"
-                 "  Spot checks are answered by ");
+    (void)printf("  The samples are labelled by ");
     topic_print_names(json_object_get(checkers, "members"), " or ");
-    (void)printf(", and lapse after ");
+    (void)printf(". A check that is not done after ");
     number_view_print_duration(json_number_value(json_object_get(checkers, "time_limit")));
-    (void)printf(". Each ballot also shows how sure its model is.\n");
+    (void)printf(" ends without a table.\n  Each vote also shows how sure its model is.\n");
+}
+
+/* The Traffic Light Protocol's words for who may get the results. */
+static void topic_print_marking(const char *marking) {
+    static const char *const readers[][2] = {{"green", "your community"},
+                                             {"amber", "your organisation and its clients"},
+                                             {"amber+strict", "your organisation"},
+                                             {"red", "those who were given them"}};
+    (void)printf("  Results are marked TLP %s", screen_name(marking));
+    for (size_t i = 0; i < sizeof readers / sizeof *readers; i++)
+        if (strcmp(marking, readers[i][0]) == 0)
+            (void)printf(", which asks readers to keep them to %s", readers[i][1]);
+    (void)puts(".");
+}
+
+static void topic_print_purpose(const json_t *topic, const char *kind) {
+    const bool is_list = strcmp(kind, "list") == 0, is_series = strcmp(kind, "series") == 0;
+    (void)fputs(is_list ? "  In this list, members report subjects as "
+                : is_series
+                    ? "  In this series, members report readings, and the group certifies one number for each round"
+                    : "  In this jury, members label each case as ",
+                stdout);
+    topic_print_names(json_object_get(topic, "hypotheses"), " or ");
+    (void)printf(".\n  %s ", is_list     ? "A report counts for"
+                             : is_series ? "A round with too few readings is dropped after"
+                                         : "A case with too few votes is dropped after");
+    number_view_print_duration(json_number_value(json_object_get(topic, "lifetime")));
+    (void)puts(".");
+    topic_print_marking(reply_text(topic, "marking", "?"));
 }
 
 static void topic_print_terms(const json_t *topic) {
     char warning[512], sentence[ACCURACY_SENTENCE_BYTES];
     const char *kind = reply_text(topic, "kind", "list");
     bool is_list = strcmp(kind, "list") == 0;
-    (void)printf("  %s", strcmp(kind, "series") == 0 ? "numbers" : "");
-    topic_print_names(json_object_get(topic, "hypotheses"), " or ");
-    (void)printf("; TLP %s; a report %s for ", screen_name(reply_text(topic, "marking", "?")),
-                 is_list ? "counts" : "waits for the others");
-    number_view_print_duration(json_number_value(json_object_get(topic, "lifetime")));
-    (void)printf(".\n");
+    topic_print_purpose(topic, kind);
     if (!is_list) round_view_print_topic(topic);
     witness_view_print_terms(topic);
-    terms_view_print(topic);
     topic_print_checkers(json_object_get(topic, "checkers"));
+    terms_view_print(topic);
+    (void)printf("  %s`credimus topic propose --help` explains the terms.\n",
+                 is_list ? "" : "The window is how long the last members are waited for. ");
     if (strcmp(kind, "jury") == 0 && !case_view_is(topic))
         (void)printf("  %s\n", accuracy_sentence(terms_view_track_record(topic), sentence));
     if (screen_cleaned(reply_text(topic, "warning", ""), warning, sizeof warning)[0] != '\0')
@@ -63,7 +88,8 @@ static void topic_print_adopted(const json_t *topic) {
         (void)printf("%lld listed and %lld disputed, of %lld with reports\n", reply_whole(topic, "listed"),
                      reply_whole(topic, "disputed"), reply_whole(topic, "subjects"));
     else
-        (void)printf("a %s, with %lld open or recent rounds\n", screen_name(kind), reply_whole(topic, "subjects"));
+        (void)printf("a %s, with %lld open or recent %s\n", screen_name(kind), reply_whole(topic, "subjects"),
+                     strcmp(kind, "jury") == 0 ? "cases" : "rounds");
     topic_print_terms(topic);
 }
 
@@ -138,15 +164,20 @@ static void topic_print_all(const json_t *all, const char *name) {
                      RULES_TOPICS, RULES_TOPICS);
 }
 
-static int topic_show(const struct invocation *invocation, struct client *client, const char *name) {
+static int topic_show(const struct invocation *invocation, struct client *client, const char *name,
+                      bool is_voted_for) {
     struct reply reply;
     int code = client_get(client, "/v1/topics", &reply);
     if (code != COMMAND_DONE) return code;
+    const json_t *proposals = json_object_get(reply.json, "proposals");
+    if (!invocation->json && is_voted_for &&
+        topic_pick(json_object_get(reply.json, "topics"), "topic", name) != NULL &&
+        topic_pick(proposals, "topic", name) == NULL)
+        (void)printf("Adopted: the group now has %s on these terms.\n", name);
     if (invocation->json)
         reply_print(reply.json);
     else
         topic_print_all(reply.json, name);
-    const json_t *proposals = json_object_get(reply.json, "proposals");
     for (size_t i = 0; name == NULL && !invocation->json && i < json_array_size(proposals); i++)
         topic_warn_of_end(reply.json, json_array_get(proposals, i),
                           reply_text(json_array_get(proposals, i), "topic", ""));
@@ -158,7 +189,7 @@ static int topic_run_list(const struct invocation *invocation) {
     struct client *client;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = topic_show(invocation, client, NULL);
+    code = topic_show(invocation, client, NULL, false);
     client_close(client);
     return code;
 }
@@ -195,7 +226,8 @@ static int topic_post(const struct invocation *invocation, struct client *client
     if (invocation->json || !evidence_ack_reached(reply_text(reply.json, "ack", "local"), "committed"))
         code = evidence_print_accepted(invocation, &reply, "committed");
     else
-        code = topic_show(invocation, client, invocation->arguments[1]);
+        code = topic_show(invocation, client, invocation->arguments[1],
+                          json_object_get(proposal, "withdraw") == NULL && json_object_get(proposal, "end") == NULL);
     reply_free(&reply);
     return code;
 }

@@ -18,6 +18,7 @@
 #include "cmd/operate/glance.h"
 #include "cmd/operate/health.h"
 #include "cmd/operate/health_view.h"
+#include "cmd/operate/purpose.h"
 #include "cmd/operate/traffic_view.h"
 #include "cmd/operate/trouble.h"
 #include "cmd/options.h"
@@ -84,7 +85,7 @@ static void status_print_room(const json_t *room) {
     for (size_t i = 1; i < json_array_size(members); i++)
         if (reply_whole(json_array_get(members, i), "held") > reply_whole(most, "held"))
             most = json_array_get(members, i);
-    (void)printf("  state %.0f %% full: %.1f of %.1f MiB",
+    (void)printf("  state %.0f %% full: %.1f of %.1f MiB for what the members have sent",
                  100.0 * (double)reply_whole(room, "used") / (double)reply_whole(room, "common"),
                  (double)reply_whole(room, "used") / (1 << 20), (double)reply_whole(room, "common") / (1 << 20));
     if (reply_whole(most, "held") > 0)
@@ -111,7 +112,7 @@ static void status_print_lists(const struct ban_inquiry *inquiry, const json_t *
         const json_t *list = json_array_get(topics, i);
         const json_t *survey = json_object_get(json_object_get(status, "blocking"), reply_text(list, "topic", ""));
         bool leads = inquiry->invocation->is_local || reply_whole(survey, "blocked") != reply_whole(list, "listed");
-        if (!status_is_list(list)) continue;
+        if (!status_is_list(list) || purpose_is_idle_list(status, list)) continue;
         if (survey != NULL && leads) inquiry_print_survey(inquiry, survey);
         status_print_list(list, reply_whole(status, "heads") == 1);
         if (survey != NULL && !leads) inquiry_print_survey(inquiry, survey);
@@ -129,8 +130,9 @@ static void status_print_uses(const json_t *status, const json_t *topics) {
         const json_t *topic = json_array_get(topics, i);
         bool is_jury = strcmp(reply_text(topic, "kind", ""), "jury") == 0;
         if (status_is_list(topic) || (is_jury && json_array_size(juries) > 0)) continue;
-        (void)printf("%s %s: %lld open or recent rounds\n", is_jury ? "jury" : "series",
-                     screen_name(reply_text(topic, "topic", "?")), reply_whole(topic, "subjects"));
+        (void)printf("%s %s: %lld open or recent %s\n", is_jury ? "jury" : "series",
+                     screen_name(reply_text(topic, "topic", "?")), reply_whole(topic, "subjects"),
+                     is_jury ? "cases" : "rounds");
         count++;
     }
     if (reply_whole(status, "questions") > 0)
@@ -150,9 +152,10 @@ static void status_print_work(const json_t *status) {
     long long questions = reply_whole(status, "questions"), provisional = reply_whole(status, "provisional"),
               waiting = reply_whole(status, "outstanding_batches");
     if (questions > 0 || provisional > 0 || waiting > 0)
-        (void)printf("  %lld question%s, %lld verdict%s provisional, %lld own batch%s waiting\n", questions,
-                     questions == 1 ? "" : "s", provisional, provisional == 1 ? "" : "s", waiting,
-                     waiting == 1 ? "" : "es");
+        (void)printf(
+            "  %lld question%s, %lld verdict%s not yet signed, %lld own batch%s of reports not yet in the log\n",
+            questions, questions == 1 ? "" : "s", provisional, provisional == 1 ? "" : "s", waiting,
+            waiting == 1 ? "" : "es");
 }
 
 /* Releases before 0.2.0 don't say. */
@@ -167,22 +170,26 @@ static void status_print_member(const struct client *client, const json_t *statu
         (void)printf("%s, the only member, API %s\n",
                      screen_cleaned(reply_text(status, "name", "?"), name, sizeof name), client_base(client));
     else
-        (void)printf("%s%s%lld, %lld members at %lld places, API %s\n",
-                     is_member ? screen_cleaned(reply_text(status, "name", "?"), name, sizeof name) : "",
-                     is_member ? ", place " : "place ", reply_whole(status, "member"), reply_whole(status, "heads"),
-                     reply_whole(status, "places"), client_base(client));
+        (void)printf(
+            "%s, in a group of %lld members, API %s\n  place %lld (its number, among %lld places for members)\n",
+            is_member ? screen_cleaned(reply_text(status, "name", "?"), name, sizeof name) : "this server",
+            reply_whole(status, "heads"), client_base(client), reply_whole(status, "member"),
+            reply_whole(status, "places"));
     if (!is_member)
         (void)printf(
             "  NOT A MEMBER in this epoch: its key is not in the roster, so it follows the log but signs nothing\n");
     char sentence[160];
     const char *small = reply_text(status, "small_group", NULL);
     if (small != NULL) (void)printf("  %s\n", screen_cleaned(small, sentence, sizeof sentence));
-    (void)printf("  version %s, rules %lld\n", status_version(status, name), reply_whole(status, "rules"));
-    (void)printf("  chain %s\n", reply_text(status, "chain", "?"));
-    (void)printf("  epoch %lld, view %lld, height %lld, certified %lld at threshold %s\n",
-                 reply_whole(status, "epoch"), reply_whole(status, "view"), reply_whole(status, "height"),
-                 reply_whole(status, "final_height"), reply_text(status, "threshold", "?"));
-    (void)printf("  root  %s\n", reply_text(status, "root", "?"));
+    (void)printf("  version %s, rules %lld (the version of the group's protocol)\n", status_version(status, name),
+                 reply_whole(status, "rules"));
+    (void)printf("  chain %s (the group's id)\n", reply_text(status, "chain", "?"));
+    (void)printf("  epoch %lld (changes of members, keys or settings), view %lld (attempts to agree on a block)\n",
+                 reply_whole(status, "epoch"), reply_whole(status, "view"));
+    (void)printf("  height %lld (blocks in the log), certified %lld (signed by %s of the members)\n",
+                 reply_whole(status, "height"), reply_whole(status, "final_height"),
+                 reply_text(status, "threshold", "?"));
+    (void)printf("  root  %s (the log's hash)\n", reply_text(status, "root", "?"));
     print_partition(status);
     status_print_work(status);
     status_print_room(json_object_get(status, "room"));
@@ -215,8 +222,8 @@ static void print_troubles(const struct client *client, const json_t *status) {
 static void print_peers(const json_t *status) {
     json_t *peers = json_object_get(status, "peers");
     json_t *lanes = json_object_get(status, "lanes");
-    (void)printf("  %-20s %-6s %8s %8s %8s  %-8s %s\n", "PEER", "LINK", "HEARD", "HEIGHT", "FINAL", "VERSION",
-                 "LANE");
+    (void)printf("  %-20s %-6s %9s %8s %10s  %-8s %s\n", "PEER", "LINK", "HEARD", "HEIGHT", "CERTIFIED", "VERSION",
+                 "ITS BATCHES OF REPORTS");
     for (size_t i = 0; i < json_array_size(peers); i++) {
         const json_t *peer = json_array_get(peers, i);
         const json_t *lane = find_lane(lanes, reply_whole(peer, "member"));
@@ -226,11 +233,11 @@ static void print_peers(const json_t *status) {
         screen_print_cell(stdout, screen_cleaned(reply_text(peer, "name", "?"), name, sizeof name), 20);
         (void)printf(" %-6s ", json_is_true(json_object_get(peer, "link")) ? "up" : "down");
         if (json_is_integer(heard)) {
-            (void)printf("%5lld ms", (long long)json_integer_value(heard));
+            (void)printf("%6lld ms", (long long)json_integer_value(heard));
         } else {
-            (void)printf("%8s", "never");
+            (void)printf("%9s", "never");
         }
-        (void)printf(" %8lld %8lld  %-8s %lld of %lld executed%s\n", reply_whole(peer, "height"),
+        (void)printf(" %8lld %10lld  %-8s %lld of %lld are in the log%s\n", reply_whole(peer, "height"),
                      reply_whole(peer, "final_height"), status_version(peer, name), batches_of(lane, "committed_seq"),
                      batches_of(lane, "seq"), json_is_true(json_object_get(lane, "forked")) ? ", forked" : "");
     }
@@ -273,6 +280,10 @@ static void status_add_survey(struct ban_inquiry *inquiry, const char *topic, js
 static void print_one(const struct ban_inquiry *inquiry, json_t *status, const json_t *topics) {
     const struct causes_witness witness = {reply_text(status, "name", "?"), status};
     bool lists_lead = status_uses_lists(status, topics);
+    purpose_print_uses(status, topics);
+    purpose_print_faults(status);
+    (void)putchar('\n');
+    case_view_add_last_checks(inquiry->client, json_object_get(status, "juries"));
     if (lists_lead) status_print_lists(inquiry, status, topics);
     status_print_uses(status, topics);
     if (!lists_lead) status_print_lists(inquiry, status, topics);
@@ -284,6 +295,7 @@ static void print_one(const struct ban_inquiry *inquiry, json_t *status, const j
     traffic_view_print_hosts(status, STATUS_TRAFFIC_ROWS);
     (void)traffic_view_print_sources(status, STATUS_TRAFFIC_ROWS);
     traffic_view_print_followers(status, STATUS_TRAFFIC_ROWS);
+    (void)puts("The rest is about this member, and matters when you look for a fault.");
     status_print_member(inquiry->client, status);
     status_print_awaited(status);
     if (json_array_size(json_object_get(status, "peers")) > 0) {
@@ -643,7 +655,7 @@ static int status_run(const struct invocation *invocation) {
 const struct command command_status = {
     .name = "status",
     .arguments = "MEMBER_DIR",
-    .help = "Say whether all is well, what is blocked, and how each host is",
+    .help = "Say whether all is well, and what the group and its hosts do",
     .more = "On a host it shows what the member's hosts block, the newest bans, and how this host's follower stands. "
             "If the member does not answer, it shows the last of these, and exits with status 1.\n"
             "--cluster prints one row per member, and exits with status 1 if any of them does not answer.",

@@ -141,12 +141,12 @@ void round_view_print_topic(const json_t *topic) {
     char unit[UNIT_BYTES_MAX + 1];
     double relative = json_number_value(json_object_get(topic, "relative_tolerance"));
     if (strcmp(reply_text(topic, "kind", ""), "jury") == 0) {
-        (void)printf("  Ballots are %s.\n",
-                     json_is_true(json_object_get(topic, "secret")) ? "secret until voting closes" : "open");
+        (void)puts(json_is_true(json_object_get(topic, "secret")) ? "  Votes are secret until voting closes."
+                                                                  : "  Members see each other's votes.");
         round_view_print_strengths(topic);
         round_view_print_answers(topic);
         if (case_view_is(topic))
-            case_view_print_promise(json_object_get(topic, "terms"));
+            case_view_print_terms(json_object_get(topic, "terms"), json_object_get(topic, "checkers") != NULL);
         else
             (void)puts("  " PROMISE_OF_PLAIN_JURY);
         return;
