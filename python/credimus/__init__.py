@@ -1,8 +1,9 @@
-"""Turn several models' scores into labels at an error rate that you choose, alone or in a group that signs them.
+"""Credimus is Bayesian consensus that tolerates Byzantine members.
 
-A `SpotCheck` decides a batch by a checked sample of it. For single cases, a `Calibration` makes ballots, and
-`combine` or a group decides on them. `Member` talks to one running member of a group. `verify` and its relatives
-check a certificate offline, with libcredimus. `decide` applies the group's rule for likelihoods without a group.
+`Member` talks to one running member of a group. `verify` and its relatives check a certificate offline, with
+libcredimus. `decide` applies the group's rule for likelihoods without a group. For models' scores, a `SpotCheck`
+decides a batch by a checked sample of it; for single cases, a `Calibration` makes ballots, and `combine` or a group
+decides on them.
 """
 
 from ._amounts import Amount, Duration

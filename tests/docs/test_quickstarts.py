@@ -37,7 +37,7 @@ COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
 LIBRARIES = [pathlib.Path(name).resolve() for name in sys.argv[sys.argv.index("--library") + 1:][:2]] if "--library" in sys.argv else []
 PYTHON = None if COMETBFT or "--readme" in sys.argv else python_with_module("pandas", "scikit-learn")
 TUTORIALS = [["docs/use/input-formats.md"], ["docs/use/likelihoods.md"],
-             ["README.md", "docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
+             ["README.md"], ["docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
              ["docs/use/spot-check.md"], ["docs/use/group-spot-check.md"],
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md", "docs/clients/models.md"]]
 MEMBERS_MAX = 8
@@ -95,7 +95,8 @@ def run_page(blocks, folder):
     tools = folder / "bin"
     tools.mkdir()
     (tools / "credimus").symlink_to(os.path.abspath(os.environ.get("CREDIMUS", SOURCE / "build" / "credimus")))
-    base = free_base_port(2 * MEMBERS_MAX)
+    sizes = re.findall(r"testnet up .*--members (\d+)", "".join(block for block, _ in blocks))
+    base = free_base_port(max([2 * MEMBERS_MAX, *map(int, sizes)]))
     environment = {"PATH": f"{tools}:{os.environ['PATH']}", "LC_ALL": "C.UTF-8", "HOME": str(work), "BASE_PORT": str(base + MEMBERS_MAX),
                    "TMPDIR": str(folder), "COMETBFT": COMETBFT}
     if LIBRARIES:
@@ -126,7 +127,7 @@ def check_page(path, *sequels):
     """The sequels go on with the group and the folder of the first page."""
     began = time.monotonic()
     blocks = [block for page in (path, *sequels) for block in blocks_of(page)]
-    is_brief = COMETBFT or path.name in ("README.md", "input-formats.md", "spot-check.md", "group-spot-check.md")
+    is_brief = COMETBFT or path.name in ("README.md", "defences.md", "input-formats.md", "spot-check.md", "group-spot-check.md")
     assert blocks and (is_brief or any(is_python(block) for block, _ in blocks)), f"{path.name} has no Python"
     if PYTHON is None and not COMETBFT:
         assert "--write" not in sys.argv, "writing the pages takes the Python module"
