@@ -61,7 +61,7 @@ static void first_final(struct sim_member *body, uint64_t height, const struct h
                       (unsigned long long)height);
     char hex[17];
     bytes_to_hex(checkpoint->root.bytes, 8, hex);
-    sim_trace(sim, "height %llu is final, root %s, first at m%u", (unsigned long long)height, hex, body->number);
+    sim_trace(sim, "height %llu is ordered, root %s, first at m%u", (unsigned long long)height, hex, body->number);
     struct threshold before = height == 1 ? sim->config.threshold : sim->finals[height - 2].threshold;
     if (threshold_compare(before, checkpoint->threshold) != 0)
         sim_trace(sim, "the threshold is %u/%u from height %llu on", checkpoint->threshold.numerator,
