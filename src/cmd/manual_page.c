@@ -2,7 +2,6 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -34,14 +33,13 @@ bool manual_page_parse(int count, char **words, struct manual_page *ret_page) {
     return true;
 }
 
-/* A minimised system's `man` prints an apology whatever it is asked, and succeeds. A real one names the page's file, or fails. */
+/* A minimised system's `man` prints an apology whatever it is asked, and succeeds. */
 static bool manual_page_is_minimised(void) {
-    char said[PATH_MAX] = "";
+    char said[BUFSIZ] = "";
     FILE *man = popen("man -w credimus 2>/dev/null", "re"); // NOLINT(cert-env33-c): the command is a constant.
     if (man == NULL) return false;
-    if (fgets(said, sizeof said, man) != NULL) said[strcspn(said, "\n")] = '\0';
-    while (fgetc(man) != EOF) continue;
-    return pclose(man) == 0 && access(said, F_OK) != 0;
+    said[fread(said, 1, sizeof said - 1, man)] = '\0';
+    return pclose(man) == 0 && strstr(said, "has been minimized") != NULL;
 }
 
 static int manual_page_ask_man(const struct manual_page *page) {
