@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/num.h"
+#include "codec/utf8.h"
 #include "import/weigh/model.h"
 #include "reader/exchange.h"
 #include "require.h"
@@ -14,10 +15,10 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
 static inline bool is_printable(const char *text) {
-    for (; *text != '\0'; text++) {
-        if (*text < ' ' || *text > 126) return false;
+    for (const char *at = text; *at != '\0'; at++) {
+        if ((uint8_t)*at < ' ' || *at == 127) return false;
     }
-    return true;
+    return utf8_valid(slice_of_text(text));
 }
 
 static inline void check_blame(const struct tokens *tokens, size_t bytes) {

@@ -30,6 +30,7 @@ static char *fuzz_layouts_read(struct slice text, struct slice pinned, struct fu
     char *saved = NULL, *copy = malloc(text.bytes);
     require(copy != NULL);
     memcpy(copy, text.data, text.bytes);
+    layouts->lists_labels = true;
     if (pinned.bytes == 0) proposal_doubt_classes(layouts->proposal);
     if (pinned.bytes == 0 || layouts_pin(layouts, pinned, &guide, &blame) == STATUS_OK) {
         json_t *topic = json_pack("{s:o}", "hypotheses",
@@ -47,7 +48,7 @@ static char *fuzz_layouts_read(struct slice text, struct slice pinned, struct fu
                                  ? upload_from_csv(copy, text.bytes, &reading, &upload, &blame)
                                  : upload_from_json(copy, text.bytes, &reading, &upload, &blame);
         if (status == STATUS_OK) status = proposal_check_classes(layouts, &odd, &blame);
-        json_t *json = status == STATUS_OK ? layouts_save(layouts, &guide) : NULL;
+        json_t *json = status == STATUS_OK ? layouts_save(layouts, &guide, NULL) : NULL;
         saved = json_dumps(json, 0);
         json_decref(json);
         json_decref(topic);

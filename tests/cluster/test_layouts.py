@@ -3,67 +3,17 @@
 import csv
 import io
 import json
-import shlex
-import subprocess
 import sys
-import tempfile
 import unittest
-from collections.abc import Sequence
 from datetime import date, timedelta
 from pathlib import Path
 from typing import Any
 
-from blocklists import CREDIMUS
-from cluster import dice
+from table_files import CHECK, JURY, PETS, Files
 from workbooks import Sheet, edited, packed, parts_of, uncomputed, workbook
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "oracle"))
 import spot_check as oracle
-
-PETS = ["cat", "dog", "fox"]
-CHECK = "--draw 60 --seed 1 --one-in 5 --answers truth"
-JURY = "combine a b c --kind jury"
-
-
-class Files(unittest.TestCase):
-    def setUp(self) -> None:
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.chance = dice()
-        self.lay_out(PETS)
-
-    def lay_out(self, classes: Sequence[str], cases: int = 120) -> None:
-        """Three members that are always right."""
-        self.truth = {f"c{i}": classes[i % len(classes)] for i in self.chance.sample(range(cases), cases)}
-        for name in "a", "b", "c", "truth":
-            self.write(name, [("id", "truth" if name == "truth" else "prediction"), *self.truth.items()])
-
-    def write(self, name: str, rows: Sheet, form: str = ",") -> None:
-        text = io.StringIO()
-        if form == "jsonl":
-            text.writelines(json.dumps(dict(zip(rows[0], row, strict=True))) + "\n" for row in rows[1:])
-        elif form != "xlsx":
-            csv.writer(text, delimiter=form).writerows(rows)
-        (self.folder / name).write_bytes(workbook(rows) if form == "xlsx" else text.getvalue().encode())
-
-    def call(self, line: str, *statuses: int) -> subprocess.CompletedProcess[str]:
-        command = [Path(CREDIMUS).resolve(), *shlex.split(line)]
-        done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
-        self.assertIn(done.returncode, statuses or [0], done.stderr)
-        return done
-
-    def outcomes_of(self, line: str) -> dict[str, str]:
-        return {row["subject"]: row["outcome"] for row in csv.DictReader(io.StringIO(self.call(line).stdout))}
-
-    def outcomes(self, line: str) -> dict[str, str]:
-        """Also by the layout that this saves."""
-        table = self.call(f"{line} --save-layout saved").stdout
-        self.assertEqual(self.call(f"{line} --layout saved").stdout, table)
-        return {row["subject"]: row["outcome"] for row in csv.DictReader(io.StringIO(table))}
-
-    def refuses(self, line: str, cause: str) -> None:
-        done = self.call(f"{line} -o out", 1)
-        self.assertRegex(done.stderr.splitlines()[-1], cause)
-        self.assertFalse((self.folder / "out").exists())
 
 
 class RandomForms(Files):
@@ -125,6 +75,51 @@ class RandomForms(Files):
         self.assertGreater(read, 35)
         for refusal in refusals:
             self.assertRegex(refusal, "--(column|hypotheses|map)")
+
+    def test_tomorrows_labels_are_read_as_meant_or_refused(self) -> None:
+        """`meant` has the class, or nothing for a call that broke down."""
+        synonyms = {
+            "pass": "approved",
+            "fail": "rejected",
+            "accepted": "ok",
+            "rejected": "failed",
+            "yes": "true",
+            "no": "false",
+        }
+        read = 0
+        for _ in range(40):
+            classes = self.chance.choice(
+                [["fraud", "legit"], ["pass", "fail"], ["accepted", "rejected"], ["yes", "no"], PETS]
+            )
+            truth = self.chance.choices(classes, k=30) + classes
+            heading, form = self.chance.choice(["prediction", "verdict"]), self.chance.choice([",", ";", "jsonl"])
+            today = self.chance.choice([str, str.title, lambda it: synonyms.get(it, it)])
+            for name in "abc":
+                self.write(name, [("id", heading), *((f"c{i}", today(it)) for i, it in enumerate(truth))], form)
+            self.call(f"{JURY} --hypotheses {','.join(classes)} --dry-run --save-layout saved")
+            codes = self.chance.sample(classes, len(classes))
+            change = self.chance.choice(["none", "none", "digits", "flags", "broken", "capitals"])
+            broken = self.chance.choice(
+                [it for it in ("failed", "error", "failure", "n") if it not in map(today, classes)]
+            )
+            meant = ["" if change == "broken" and i % 4 == 0 else it for i, it in enumerate(reversed(truth))]
+            words = {
+                "digits": {it: str(i) for i, it in enumerate(codes)},
+                "flags": dict(zip(codes, ["True", "False", "None"], strict=False)),
+                "capitals": {it: it.upper() for it in classes},
+            }.get(change, {it: today(it) for it in classes}) | {"": broken}
+            if change == "flags" and today("yes") == "true":
+                continue
+            for name in "xyz":
+                self.write(name, [("id", heading), *((f"c{i}", words[it]) for i, it in enumerate(meant))], form)
+            done = self.call("combine x y z --kind jury --layout saved", *([0] if change == "none" else [0, 1]))
+            if done.returncode:
+                self.assertRegex(done.stderr, r"x:\d+: .*unknown to --layout")
+                continue
+            read += 1
+            found = {row["subject"]: row["outcome"] for row in csv.DictReader(io.StringIO(done.stdout))}
+            self.assertEqual([found[f"c{i}"] for i in range(len(meant))], meant, change)
+        self.assertGreater(read, 3)
 
 
 class Checks(Files):
@@ -275,7 +270,7 @@ class Pinning(Files):
         for text, cause in {
             "id,prediction,more\nx,cat,1": 'z:1: .*"more" is unknown',
             "prediction\ncat": 'z:1: .*"id" is missing',
-            "id;prediction\nx;cat": "z:1: it fits nothing",
+            "id;prediction\nx;cat": "z:1: it fits nothing .*separator is a semicolon, but .* is a comma",
             '{"id": "x", "prediction": "cat"}': "z:1: --layout has no layout",
             "id,prediction\nx,none": "z:2: .*unknown to --layout",
             "id,prediction\nx,owl": "z:2: .*owl",
@@ -296,6 +291,107 @@ class Pinning(Files):
         ):
             self.pin({"name": "id", "role": "subject"}, {"name": "prediction", **column})
             self.refuses(f"{JURY} --layout pinned", cause)
+
+    def saved(self) -> dict[str, Any]:
+        return json.loads((self.folder / "saved").read_text())
+
+    def test_each_column_lists_its_own_labels(self) -> None:
+        self.lay_out(["fraud", "legit"])
+        digits = [("id", "prediction"), *((s, int(it == "fraud")) for s, it in self.truth.items())]
+        self.write("b", digits)
+        self.assertEqual(self.outcomes(f"{JURY} --hypotheses fraud,legit"), self.truth)
+        labels = [it["columns"][1]["labels"] for it in self.saved()["layouts"]]
+        self.assertEqual(labels, [{"fraud": "fraud", "legit": "legit"}, {"1": "fraud", "0": "legit"}])
+        self.write("x", digits)
+        self.assertEqual(self.outcomes_of("combine a x c --layout saved"), self.truth)
+        self.refuses(f"{JURY} --layout saved --map 1=legit", "b:.*another by a rule of --map")
+        self.write("a", digits)
+        self.refuses(f"{JURY} --layout saved", "a:2: .*unknown to --layout")
+
+    def test_a_layout_of_version_1_warns_where_it_interprets(self) -> None:
+        self.lay_out(["pass", "fail"], 3000)
+        self.pin({"name": "id", "role": "subject"}, {"name": "prediction", "role": "vote"})
+        (self.folder / "pinned").write_text(
+            json.dumps(json.loads((self.folder / "pinned").read_text()) | {"classes": ["pass", "fail"]})
+        )
+        self.write("b", [("id", "prediction"), *self.truth.items(), ("x", "PASS"), ("y", "failed")])
+        for line in JURY, "spot-check a b c --draw 60 -o sample":
+            said = [it for it in self.call(f"{line} --layout pinned").stderr.splitlines() if "--layout" in it]
+            self.assertEqual(len(said), 1, said)
+            self.assertIn('b:3003: --layout does not list its labels, so this reads "failed" as "fail". If', said[0])
+        self.call(f"{JURY} --layout pinned --save-layout saved")
+        self.assertNotIn("--layout", self.call(f"{JURY} --layout saved").stderr)
+
+    def test_rows_are_chosen_in_the_files_that_have_the_column(self) -> None:
+        rows = [(s, *it) for s, pet in self.truth.items() for it in (("test", pet), ("train", "cat"))]
+        self.write("b", [("id", "split", "prediction"), *rows])
+        for line in JURY, f"spot-check a b c {CHECK}":
+            self.assertEqual(self.outcomes(f"{line} --only split=test"), self.truth)
+            self.assertEqual([it.get("only") for it in self.saved()["layouts"]][:2], [None, ["split=test"]])
+            self.assertEqual(self.outcomes_of(f"{line} --layout saved"), self.truth)
+            self.refuses(f"{line} --only split=test --only splat=test", 'no column "splat" in any of the files')
+
+    def test_a_refusal_leaves_a_draft_for_all_files(self) -> None:
+        line = f"spot-check a b c {CHECK} --hypotheses cat,dog,fox"
+        self.write("b", [("id", "prediction"), *((s, it.replace("dog", "Hündin")) for s, it in self.truth.items())])
+        self.write("truth", [("id", "label", "corrected_label"), *((s, "cat", it) for s, it in self.truth.items())])
+        self.refuses(
+            f"{line} --save-layout saved", r"b:\d+: prediction: \"Hündin\" is neither .*prediction:Hündin=CLASS"
+        )
+        draft = self.saved()
+        self.assertEqual([it["files"] for it in draft["layouts"]], [["a", "c"], ["b"], ["truth"]])
+        self.refuses(f"{line} --layout saved", 'layout 2, column 2: under "labels", give "Hündin"')
+        draft["layouts"][1]["columns"][1]["labels"]["Hündin"] = "dog"
+        (self.folder / "saved").write_text(json.dumps(draft))
+        self.refuses(f"{line} --layout saved", 'layout 3, column 2: this is a draft; give "label" its role')
+        for column, role in zip(draft["layouts"][2]["columns"][1:], ["ignore", "truth"], strict=True):
+            column["role"] = role
+        (self.folder / "saved").write_text(json.dumps(draft))
+        self.assertEqual(self.outcomes_of(f"{line} --layout saved"), self.truth)
+
+    def test_a_refused_guess_is_drafted_too(self) -> None:
+        for header, cells in (
+            ("id,vote,vote", "cat,dog"),
+            ("id,p_cat,p_dog", "0.4,0.6"),
+            ("id,prediction,svm", "cat,dog"),
+            ("id,x,y", "a,b"),
+        ):
+            (self.folder / "a").write_text(f"{header}\nc1,{cells}\n")
+            self.call(f"{JURY} --hypotheses cat,dog,fox --save-layout saved", 1)
+            self.assertEqual([it["name"] for it in self.saved()["layouts"][0]["columns"]], header.split(","))
+
+    def test_other_columns_can_be_ignored_but_no_marking(self) -> None:
+        for form in ",", "jsonl":
+            self.pin(
+                {"name": "id", "role": "subject"},
+                {"name": "label", "role": "vote"},
+                ignore_others=True,
+                format="table" if form == "," else "json",
+            )
+            self.write(
+                "a",
+                [
+                    ("Label", "ID", "error", "label", "tlp"),
+                    ("dog", "x", "yes", "cat", ""),
+                    ("dog", "y", "", "cat", "red"),
+                ],
+                form,
+            )
+            self.assertIn("2 votes: 1 for cat, 1 withheld", self.call("spot-check a --layout pinned --dry-run").stderr)
+
+    def test_a_layout_names_a_sheet(self) -> None:
+        votes: list[list[object]] = [["id", "prediction"], *map(list, self.truth.items())]
+        self.call(f"spot-check a {CHECK} --save-layout saved")
+        whole = self.saved()
+        for layout, sheet in zip(whole["layouts"], ["Sheet2", "Sheet3"], strict=True):
+            layout["sheet"] = sheet
+        (self.folder / "saved").write_text(json.dumps(whole))
+        (self.folder / "book").write_bytes(workbook([["notes"]], votes, [["id", "truth"], *votes[1:]]))
+        self.assertEqual(
+            self.outcomes_of("spot-check book --draw 60 --one-in 5 --answers book --layout saved"), self.truth
+        )
+        (self.folder / "book").write_bytes(workbook(votes))
+        self.refuses("spot-check book --draw 60 --layout saved", 'book:1: .*no sheet "Sheet2"')
 
 
 class Containers(Files):

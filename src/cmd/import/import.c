@@ -247,10 +247,11 @@ static int import_prepare_reading(struct import *import, const char *question, s
                                            .belief = import_find_belief,
                                            .context = import};
     int code = convert_option_marking(invocation, &ret_reading->widest);
-    if (code == COMMAND_DONE) code = guide_options_read(invocation, CONVERT_GUIDE, &import->run.importer.guide);
-    if (code == COMMAND_DONE && import_is_jury(import)) code = layout_options_begin(&import->run);
+    if (code == COMMAND_DONE && !import_is_jury(import))
+        code = guide_options_read(invocation, CONVERT_GUIDE, &import->run.importer.guide);
     ret_reading->layouts = import->run.importer.layouts;
     ret_reading->name = import->input.name;
+    ret_reading->sheet = import->input.sheet;
     enum marking marking = MARKING_RED;
     while (import->topic != NULL && marking > MARKING_GREEN &&
            strcmp(reply_text(import->topic, "marking", ""), marking_names[marking]) != 0)
@@ -277,8 +278,8 @@ static int read_lines(struct import *import, const char *format, struct upload_r
             "As evidence, %s; nothing was submitted",
             import->input.name, (unsigned long long)blame.line, blame.text);
     if (status != STATUS_OK)
-        return engine_exit(&import->run, input_refuse(&import->run.importer, import->input.name, status, &blame,
-                                                      "; nothing was submitted"));
+        return layout_options_refuse(&import->run, input_refuse(&import->run.importer, import->input.name, status,
+                                                                &blame, "; nothing was submitted"));
     tally_add_evidence(&import->tally, reading);
     import->certain_votes = reading->votes;
     if (import->is_dry) account_print_samples(reading, &import->run.importer);
@@ -365,7 +366,12 @@ static bool import_wants_reports(const struct import *import) {
 
 static int import_load(struct import *import) {
     const char *place = import->invocation->arguments[1];
-    import->run.importer.reads_workbooks = import_is_jury(import);
+    /* A jury's layouts come first, since they may name a workbook's sheet. */
+    if (import_is_jury(import)) {
+        int code = guide_options_read(import->invocation, CONVERT_GUIDE, &import->run.importer.guide);
+        if (code == COMMAND_DONE) code = layout_options_begin(&import->run);
+        if (code != COMMAND_DONE) return code;
+    }
     if (strcmp(place, "-") != 0 || import_wants_reports(import) || option_given(import->invocation, OPTION_STRICT))
         return engine_exit(&import->run, input_load(&import->run.importer, place, &import->input));
     return engine_exit(&import->run, pipe_load(&import->run.importer, &import->input, &import->is_followed));
@@ -542,8 +548,9 @@ static int import_calibrate(struct import *import, struct upload_reading *readin
     if (!own_model_is_wanted(import->topic)) return COMMAND_DONE;
     if (!option_given(import->invocation, OPTION_ACK)) import->ack = "committed";
     enum status status = own_model_open(&import->run.importer, import->topic, files, &import->model);
-    if (status == STATUS_OK) own_model_attach(import->model, reading);
-    return engine_exit(&import->run, status);
+    if (status != STATUS_OK) return layout_options_refuse(&import->run, status);
+    own_model_attach(import->model, reading);
+    return COMMAND_DONE;
 }
 
 static int tell_lines(struct import *import, const char *format, const char *question) {

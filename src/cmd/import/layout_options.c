@@ -42,6 +42,8 @@ int layout_options_begin(struct engine_run *run) {
     if (pinned != NULL && layout_options_is_same(pinned, option_named(run->invocation, "output")))
         return command_misuse(run->invocation, "%s is among the files to read; give -o another name", pinned);
     importer->layouts = layouts_open();
+    importer->layouts->lists_labels = saved != NULL || layout_options_is_dry(run->invocation);
+    importer->layouts->wants_scores = true;
     importer->reads_workbooks = true;
     if (pinned == NULL) return COMMAND_DONE;
     enum status status = input_load(importer, pinned, &input);
@@ -52,14 +54,10 @@ int layout_options_begin(struct engine_run *run) {
     return engine_exit(run, status);
 }
 
-int layout_options_save(struct engine_run *run) {
-    const struct layouts *layouts = run->importer.layouts;
+/* Takes the reference. */
+static int layout_options_write(json_t *saved) {
     char *text;
     size_t bytes;
-    if (option_named(run->invocation, "save-layout") == NULL) return COMMAND_DONE;
-    if (layouts == NULL || layouts->classes == NULL)
-        return command_misuse(run->invocation, "--save-layout is for tables of votes or answers, and none was read");
-    json_t *saved = layouts_save(layouts, &run->importer.guide);
     FILE *out = stream_open(&text, &bytes);
     layouts_write(saved, out);
     MUST(fclose(out));
@@ -69,12 +67,38 @@ int layout_options_save(struct engine_run *run) {
     return code;
 }
 
+int layout_options_save(struct engine_run *run) {
+    const struct layouts *layouts = run->importer.layouts;
+    if (option_named(run->invocation, "save-layout") == NULL) return COMMAND_DONE;
+    if (layouts == NULL || layouts->classes == NULL)
+        return command_misuse(run->invocation, "--save-layout is for tables of votes or answers, and none was read");
+    return layout_options_write(layouts_save(layouts, &run->importer.guide, NULL));
+}
+
+/* The draft also has the files that were not reached, so that one edit cures the whole run. */
+int layout_options_refuse(struct engine_run *run, enum status status) {
+    const struct invocation *invocation = run->invocation;
+    const struct importer *importer = &run->importer;
+    const char *path = option_named(invocation, "save-layout");
+    if (path == NULL || importer->layouts == NULL || status == STATUS_USAGE) return engine_exit(run, status);
+    for (uint32_t i = 0; i < invocation->arguments_count; i++)
+        layouts_draft(importer, invocation->arguments[i], false);
+    layouts_draft(importer, option_named(invocation, "known"), false);
+    layouts_draft(importer, option_named(invocation, "answers"), true);
+    json_t *draft = layouts_save(importer->layouts, &importer->guide, importer->error.text);
+    if (json_array_size(json_object_get(draft, "layouts")) > 0 &&
+        layout_options_write(json_incref(draft)) == COMMAND_DONE)
+        importer_note(importer, "%s is only a draft: correct it, fill in each \"?\", and give it to --layout", path);
+    json_decref(draft);
+    return engine_exit(run, status);
+}
+
 int layout_options_finish(struct engine_run *run, enum status status) {
     const struct layouts *layouts = run->importer.layouts;
     const bool is_dry = layout_options_is_dry(run->invocation);
     if (is_dry && !run->invocation->json) layouts_print(layouts, stdout);
     (void)fflush(stdout);
-    const int code = status == STATUS_OK ? layout_options_save(run) : engine_exit(run, status);
+    const int code = status == STATUS_OK ? layout_options_save(run) : layout_options_refuse(run, status);
     if (code == COMMAND_DONE && is_dry && run->invocation->json)
         command_print_json(json_pack("{s:b,s:O?,s:O,s:O}", "dry_run", true, "classes", layouts->classes,
                                      "abstentions", layouts->abstentions, "files", layouts->files),

@@ -135,8 +135,8 @@ static json_t *spot_report_begin(struct spot_job *job) {
                      "left_out", (json_int_t)left_out, "classes", job->predictions.hypotheses, "witnesses",
                      (int)draw->stamp.witnesses, "seed", draw->stamp.seed, "draw", job->stamp, "warnings",
                      job->warnings, "abstentions", layouts->abstentions, "reading",
-                     layouts->classes != NULL ? layouts_save(layouts, &job->run.importer.guide) : NULL, "spot_check",
-                     job->group.json, "remarks", job->group.remarks.json);
+                     layouts->classes != NULL ? layouts_report(layouts, &job->run.importer.guide) : NULL,
+                     "spot_check", job->group.json, "remarks", job->group.remarks.json);
 }
 
 static void spot_put_word(struct text *line, const char *option, const char *text) {

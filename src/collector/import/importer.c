@@ -90,3 +90,14 @@ enum status importer_find_rounds(struct importer *importer, const char *name, js
     reply_free(&reply);
     return STATUS_OK;
 }
+
+// NOLINTNEXTLINE(readability-non-const-parameter): the port's signature.
+static void importer_drop_note(void *context, char *sentence) { (void)context, (void)sentence; }
+
+static bool importer_goes_on(void) { return false; }
+
+const struct importer_ports *importer_quiet_ports(void) {
+    static const struct importer_ports ports = {
+        .note = importer_drop_note, .is_interrupted = importer_goes_on, .result = json_decref};
+    return &ports;
+}

@@ -36,9 +36,10 @@ struct importer {
     bool is_json;            /* results are JSON, and notes that they hold are left out */
     bool is_exact;           /* files that are only read are read as for a topic without covers */
     bool reads_workbooks;    /* not for lists, whose colours, notes and footers may say what no cell does */
-    const char *sheet;       /* the name of the sheet to read in the next workbooks; NULL: the only filled one */
     struct guide guide;      /* for every file that is read */
     struct layouts *layouts; /* for every file of votes (reader/layout/layouts.h); may be NULL */
+    bool has_read_workbook;  /* of votes or answers */
+    uint64_t choices_met;    /* a bit for each of the guide's choices of rows whose column some file has had */
     struct import_error error;
 };
 
@@ -49,6 +50,9 @@ enum status importer_fail(struct importer *importer, enum status status, const c
 enum status importer_fail_as(struct importer *importer, const struct reply *reply, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 void importer_note(const struct importer *importer, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/* Ports for a trial, which say nothing. */
+const struct importer_ports *importer_quiet_ports(void);
 
 static inline void importer_progress(const struct importer *importer, const char *what, size_t done, size_t total) {
     if (importer->ports->progress != NULL) importer->ports->progress(importer->context, what, done, total);

@@ -14,6 +14,7 @@
 #include "home/owner.h"
 #include "import/feed/feed_server.h"
 #include "import/secrets.h"
+#include "reader/layout/layouts.h"
 #include "reader/table/workbook.h"
 #include "reader/unpack.h"
 #include "text/cores.h"
@@ -64,6 +65,35 @@ static int input_drain(int descriptor, struct input *input) {
     return EFBIG;
 }
 
+/* Takes the one sheet that the pinned layouts name, or else the only filled one. Sets the input's size to that of the new text. */
+static enum status input_read_workbook(const struct importer *importer, struct input *input, char **ret_text,
+                                       struct blame *ret_blame) {
+    const struct slice file = slice_of(input->text, input->bytes);
+    json_t *sheets = layouts_find_sheets(importer->layouts, input->name, input->holds_answers);
+    enum status status = STATUS_MISSING;
+    const char *found = NULL;
+    for (size_t i = 0; i < json_array_size(sheets) && (status == STATUS_OK || status == STATUS_MISSING); i++) {
+        const char *name = json_string_value(json_array_get(sheets, i));
+        char *text;
+        status = workbook_read(file, name, &text, &input->bytes, ret_blame);
+        if (status != STATUS_OK) continue;
+        free(*ret_text);
+        *ret_text = text;
+        if (found != NULL)
+            status = blame_line(
+                ret_blame, 0, STATUS_CONFLICT,
+                "--layout names both its sheets \"%.100s\" and \"%.100s\"; put the file's name under \"files\" in one layout",
+                found, name);
+        found = name;
+    }
+    json_decref(sheets);
+    if (status == STATUS_MISSING)
+        status = found != NULL ? STATUS_OK : workbook_read(file, NULL, ret_text, &input->bytes, ret_blame);
+    if (status == STATUS_OK) input->sheet = found != NULL ? found : "";
+    if (status != STATUS_OK) free(*ret_text);
+    return status;
+}
+
 static enum status input_read(struct importer *importer, const char *path, struct input *input) {
     bool is_standard = strcmp(path, "-") == 0;
     struct blame blame;
@@ -80,9 +110,8 @@ static enum status input_read(struct importer *importer, const char *path, struc
         return importer_fail(importer, error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, "%s: %s", input->name,
                              strerror(error));
     char *sheet = NULL;
-    enum status status = importer->reads_workbooks ? workbook_read(slice_of(input->text, input->bytes),
-                                                                   importer->sheet, &sheet, &input->bytes, &blame)
-                                                   : STATUS_NOT_FOUND;
+    enum status status =
+        importer->reads_workbooks ? input_read_workbook(importer, input, &sheet, &blame) : STATUS_NOT_FOUND;
     input->is_workbook = status == STATUS_OK;
     if (input->is_workbook) {
         free(input->text);
@@ -120,10 +149,14 @@ enum status input_load(struct importer *importer, const char *place, struct inpu
     return input_load_over(importer, place, &(struct input){.text = NULL}, ret_input);
 }
 
+enum status input_load_answers(struct importer *importer, const char *place, struct input *ret_input) {
+    return input_load_over(importer, place, &(struct input){.holds_answers = true}, ret_input);
+}
+
 enum status input_load_over(struct importer *importer, const char *place, struct input *spent,
                             struct input *ret_input) {
     if (client_is_url(place)) input_free(spent);
-    *ret_input = (struct input){.text = spent->text};
+    *ret_input = (struct input){.text = spent->text, .holds_answers = spent->holds_answers};
     spent->text = NULL;
     enum status code = (client_is_url(place) ? input_download : input_read)(importer, place, ret_input);
     if (code != STATUS_OK) input_free(ret_input);

@@ -13,11 +13,15 @@ struct input {
     char name[PATH_MAX]; /* for messages: a URL loses what may be a key */
     char *text;          /* whole and unpacked (reader/unpack.h); the caller frees it */
     size_t bytes;
-    bool is_workbook; /* the text is that of its sheet */
+    bool is_workbook;  /* the text is that of its sheet */
+    const char *sheet; /* then the name that a pinned layout has for it, or empty */
+    bool holds_answers;
 };
 
 /* On failure there is no text. */
 enum status input_load(struct importer *importer, const char *place, struct input *ret_input);
+/* The same for a file of answers, which may be another sheet of a workbook. */
+enum status input_load_answers(struct importer *importer, const char *place, struct input *ret_input);
 /* The same in the memory of `spent`, which loses its text. Fresh memory costs more than reading into it. */
 enum status input_load_over(struct importer *importer, const char *place, struct input *spent,
                             struct input *ret_input);

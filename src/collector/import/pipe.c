@@ -63,7 +63,7 @@ static bool pipe_stands_alone(struct slice line) {
     struct blame unused;
     if (scan_begins(line, "{["))
         return records_read(line, slice_of(NULL, 0), pipe_accept_row, NULL, &unused) == STATUS_OK;
-    return logs_read_lines(line, (struct logs_reader){pipe_accept_row, NULL, 0, &unused}) == STATUS_OK;
+    return logs_read_lines(line, (struct logs_reader){.visit = pipe_accept_row, .blame = &unused}) == STATUS_OK;
 }
 
 /* Not a document of many lines, nor what has to be unpacked. */

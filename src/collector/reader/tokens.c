@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "codec/utf8.h"
+#include "text/shown.h"
 
 /* No field needs a longer number. */
 enum { NUMBER_BYTES_MAX = 128, NOTHING = -1 };
@@ -439,13 +440,24 @@ enum status tokens_skip(struct tokens *tokens, enum token token) {
     return STATUS_OK;
 }
 
+void blame_clean(char *text) {
+    for (char *at = text; *at != '\0';) {
+        const uint8_t first = (uint8_t)*at;
+        const size_t bytes = strnlen(at, 1u + (first >= 0xc0) + (first >= 0xe0) + (first >= 0xf0));
+        if (utf8_valid(slice_of(at, bytes)))
+            at += bytes;
+        else
+            *at++ = '?';
+    }
+    shown_clean(text);
+}
+
 enum status blame_line(struct blame *ret_blame, uint64_t line, enum status status, const char *format, ...) {
     va_list arguments;
     *ret_blame = (struct blame){.line = line};
     va_start(arguments, format);
     (void)vsnprintf(ret_blame->text, sizeof ret_blame->text, format, arguments);
     va_end(arguments);
-    for (char *at = ret_blame->text; *at != '\0'; at++)
-        if (*at < ' ' || *at > 126) *at = '?';
+    blame_clean(ret_blame->text);
     return status;
 }

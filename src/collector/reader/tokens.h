@@ -26,7 +26,7 @@
 
 enum { TOKENS_BUFFER_BYTES = 65536, TOKENS_KEY_BYTES = 64, BLAME_PATH_BYTES = 256, BLAME_TEXT_BYTES = 640 };
 
-/* Where and why a file is refused. All texts are printable ASCII. */
+/* Where and why a file is refused. All texts are UTF-8 without control characters. */
 struct blame {
     uint64_t line;               /* from 1; 0: not in the file */
     char path[BLAME_PATH_BYTES]; /* empty at the root */
@@ -109,6 +109,8 @@ enum status tokens_blame(struct tokens *tokens, enum status status, const char *
 /* The same for a file that is not JSON. */
 enum status blame_line(struct blame *ret_blame, uint64_t line, enum status status, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
+/* Makes one of its texts fit to be shown. A quotation may have been cut within a letter, which must not spoil the other letters. */
+void blame_clean(char *text);
 /* Appends ".name" to a blame's path, and corrects its line. */
 void blame_in(struct blame *blame, const char *name, uint64_t line);
 

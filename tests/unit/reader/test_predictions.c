@@ -204,7 +204,7 @@ static void two_meanings_are_refused_with_options_that_work(void **state) {
         {"cat,dog", "id,pet,cat,dog\na,cat,0.1,0.9", "--column truth=pet", "a=dog(0.1,0.9)!cat "},
         {"cat,dog", "id,pred,cat,dog\na,cat,0.1,0.9", "--column ignore=pred", "a=dog(0.1,0.9) "},
         {"pass,fail", "id,a,b,cached\nx,pass,fail,true", "--column ignore=cached", "a:x=pass b:x=fail "},
-        {"", "id,a,b\nx,1,-1\ny,0,0", "--map=-1=skip", "a:x=yes b:x=- a:y=no b:y=no "},
+        {"", "id,a,b\nx,1,-1\ny,0,0", "--map=-1=abstain", "a:x=yes b:x=- a:y=no b:y=no "},
         {"cat,dog", "label,photo\ncat,x\ndog,z", "--column subject=photo", "x=cat z=dog "},
         {"0,1", "id,ratio,logit\na,0.9,-2.5", "--column vote=NAME", NULL},
         {"0,1", "id,label,svm,knn\na,1,0.2,0.3", "may be the truth", NULL},

@@ -43,7 +43,7 @@ static enum status checked_copy_table(char *text, size_t bytes, FILE *out, size_
 }
 
 enum status checked_load_answers(struct importer *importer, const char *place, struct input *ret_input) {
-    TRY(input_load(importer, place, ret_input));
+    TRY(input_load_answers(importer, place, ret_input));
     if (!scan_has(slice_of(ret_input->text, num_min_size(ret_input->bytes, CHECKED_HEAD_BYTES)), "one_in"))
         return STATUS_OK;
     char *copy = malloc(ret_input->bytes), *text = NULL;
@@ -69,8 +69,15 @@ enum status checked_load_answers(struct importer *importer, const char *place, s
 void checked_begin(struct importer *importer, const json_t *hypotheses, const struct credimus_votes *votes,
                    const struct credimus_draw *draw, struct checked *ret_checked) {
     const uint32_t size = draw->stamp.size;
-    *ret_checked = (struct checked){importer, hypotheses, .count = size, .truths = malloc(size),
-                                    .strangers = calloc(size, sizeof(char *))};
+    *ret_checked = (struct checked){
+        importer,
+        hypotheses,
+        .count = size,
+        .truths = malloc(size),
+        .strangers = calloc(size, sizeof(char *)),
+        .members = votes->members,
+        .members_count = votes->members != NULL && votes->members_count <= MEMBERS_MAX ? votes->members_count : 0,
+        .rows = draw->sample};
     CHECK(ret_checked->truths != NULL && ret_checked->strangers != NULL);
     for (uint32_t i = 0; i < size; i++) {
         const struct slice subject = lottery_subject(votes, draw->sample[i]);
@@ -111,6 +118,18 @@ static enum status checked_take(void *context, const struct prediction *row, str
     return STATUS_OK;
 }
 
+/* A crowd has no columns, and a group's checker no ballots. */
+static uint32_t checked_votes_on(void *context, struct slice subject, int8_t *ret_votes) {
+    const struct checked *checked = context;
+    const struct dictionary_entry *entry = dictionary_find(&checked->subjects, subject);
+    if (entry == NULL) return 0;
+    const size_t row = checked->rows != NULL ? checked->rows[entry->value] : entry->value - 1;
+    for (uint32_t m = 0; m < checked->members_count; m++)
+        ret_votes[m] =
+            (int8_t)(row < checked->members[m].cases ? checked->members[m].answers[row] : CREDIMUS_NO_ANSWER);
+    return checked->members_count;
+}
+
 uint32_t checked_find_class(const struct checked *checked, struct slice word) {
     const struct guide *guide = &checked->importer->guide;
     const struct column column = {slice_of_text("truth"), CHECKED_TRUTH_COLUMN};
@@ -138,6 +157,7 @@ enum status checked_take_file(struct checked *checked, struct input *input, uint
                                      .wants_scores = true,
                                      .wants_answers = true,
                                      .checked = &checked->subjects,
+                                     .votes_on = checked_votes_on,
                                      .shares_guide = true};
     enum status status = input_plain_rows(checked->importer, input, &reading);
     *rules_met |= reading.rules_met;
@@ -155,8 +175,15 @@ enum status checked_take_file(struct checked *checked, struct input *input, uint
 }
 
 enum status checked_try_file(struct importer *importer, const char *place, struct predictions *predictions) {
-    struct checked all = {
-        .importer = importer, .hypotheses = predictions->hypotheses, .subjects = predictions->subjects};
+    const struct lineup *lineup = &predictions->lineup;
+    struct credimus_guesses members[MEMBERS_MAX];
+    struct checked all = {.importer = importer,
+                          .hypotheses = predictions->hypotheses,
+                          .subjects = predictions->subjects,
+                          .members = members,
+                          .members_count = lineup_crowd(lineup) == NULL ? lineup->judges_count : 0};
+    for (uint32_t m = 0; m < all.members_count; m++)
+        members[m] = (struct credimus_guesses){lineup->judges[m].answers, NULL, lineup->count};
     struct input input;
     TRY(checked_load_answers(importer, place, &input));
     const enum status status = checked_take_file(&all, &input, &predictions->rules_met);

@@ -9,11 +9,14 @@
 struct checked {
     struct importer *importer;
     const json_t *hypotheses;
-    struct dictionary subjects; /* each with its place */
-    uint32_t count;             /* more than the subjects, where a group's check has one twice */
-    int8_t *truths;             /* CREDIMUS_NO_ANSWER: none, or a stranger */
-    char **strangers;           /* NULL, or an answer that is no class */
-    size_t passed_over;         /* rows of a file that answer a case which was not drawn */
+    struct dictionary subjects;             /* each with its place */
+    uint32_t count;                         /* more than the subjects, where a group's check has one twice */
+    int8_t *truths;                         /* CREDIMUS_NO_ANSWER: none, or a stranger */
+    char **strangers;                       /* NULL, or an answer that is no class */
+    const struct credimus_guesses *members; /* those whose votes are known, by row */
+    uint32_t members_count;
+    const uint32_t *rows; /* of its cases; NULL if the subjects have their rows, from 1 */
+    size_t passed_over;   /* rows of a file that answer a case which was not drawn */
 };
 
 void checked_begin(struct importer *importer, const json_t *hypotheses, const struct credimus_votes *votes,

@@ -1,8 +1,11 @@
 #include "import/jury/layout_notes.h"
 
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "base/check.h"
+#include "import/jury/checked.h"
+#include "import/weigh/offline.h"
 #include "reader/guess/proposal.h"
 #include "text/shown.h"
 
@@ -45,7 +48,56 @@ enum status layouts_conclude(struct importer *importer, enum status status) {
     return file != NULL ? input_refuse(importer, file, status, &blame, "") : status;
 }
 
+/* Drafting. */
+
+static enum status layouts_drop_row(void *context, const struct prediction *row, struct upload *upload,
+                                    struct blame *ret_blame) {
+    (void)context, (void)row, (void)upload, (void)ret_blame;
+    return STATUS_OK;
+}
+
+static void layouts_try(struct importer *quiet, const char *place, bool is_answers) {
+    struct layouts *layouts = quiet->layouts;
+    struct input input;
+    if ((is_answers ? checked_load_answers : input_load)(quiet, place, &input) != STATUS_OK) return;
+    json_t *topic =
+        json_pack("{s:o}", "hypotheses",
+                  layouts->classes != NULL ? json_incref(layouts->classes) : layouts_find_classes(quiet, &input, 1));
+    (void)input_plain_rows(quiet, &input,
+                           &(struct upload_reading){.topic = topic,
+                                                    .predict = layouts_drop_row,
+                                                    .wants_scores = layouts->wants_scores,
+                                                    .wants_answers = is_answers,
+                                                    .shares_guide = true});
+    json_decref(topic);
+    input_free(&input);
+}
+
+/* Only a plain file can be read twice. One that fits no pinned layout gets a guess. */
+void layouts_draft(const struct importer *importer, const char *place, bool is_answers) {
+    struct layouts *layouts = importer->layouts;
+    struct importer quiet = *importer;
+    struct stat about;
+    json_t *pinned = layouts->pinned;
+    quiet.ports = importer_quiet_ports();
+    if (place == NULL || strcmp(place, "-") == 0 || stat(place, &about) != 0 || !S_ISREG(about.st_mode)) return;
+    if (pinned != NULL && !layouts_have_file(layouts, place, is_answers)) layouts_try(&quiet, place, is_answers);
+    layouts->pinned = NULL;
+    if (!layouts_have_file(layouts, place, is_answers)) layouts_try(&quiet, place, is_answers);
+    layouts->pinned = pinned;
+}
+
 /* Showing. */
+
+/* Labels are worth showing unless each is its class's name. */
+static bool layouts_are_names(json_t *labels) {
+    const char *label;
+    json_t *class;
+    json_object_foreach(labels, label, class) {
+        if (json_is_string(class) && strcmp(label, json_string_value(class)) != 0) return false;
+    }
+    return true;
+}
 
 static void layouts_put_value(const json_t *value, FILE *out) {
     char *text = json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(6));
@@ -61,7 +113,9 @@ static void layouts_put_keys(json_t *object, size_t first, const char *between, 
     json_t *value;
     size_t at = 0;
     json_object_foreach(object, key, value) {
-        if (at++ < first || json_is_array(value)) continue;
+        if (at++ < first || (json_is_array(value) && strcmp(key, "only") != 0) ||
+            (strcmp(key, "labels") == 0 && layouts_are_names(value)))
+            continue;
         const bool abstains = json_is_null(value) && strcmp(key, "vote") == 0;
         (void)fprintf(out, "%s%s", between, abstains ? "abstains" : key);
         between = ", ";

@@ -16,6 +16,9 @@ void layouts_meet(struct importer *importer, const struct input *input);
 enum status layouts_conclude(struct importer *importer, enum status status) MUST_USE;
 void layouts_print_warnings(const struct importer *importer);
 
+/* After a refusal: gives the draft a layout for this file too, if it has none. Nothing is said, and the error stays. */
+void layouts_draft(const struct importer *importer, const char *place, bool is_answers);
+
 /* For a dry run: each file's layout and first rows. */
 void layouts_print(const struct layouts *layouts, FILE *out);
 /* A file of layouts, with a line for each column. */

@@ -108,7 +108,7 @@ static bool own_model_may_lack(enum column_role role) {
 static bool own_model_shares_guide(const struct guide *guide) {
     for (uint32_t r = 0; r < guide->columns.count; r++)
         if (own_model_may_lack(guide->columns.list[r].role)) return true;
-    return false;
+    return guide->choices.count > 0;
 }
 
 static enum status own_model_measure(struct own_model *model, const json_t *topic, struct own_model_files files) {
@@ -243,6 +243,12 @@ static enum status own_model_check_columns(const struct own_model *model, uint64
              1) == 0)
             return blame_line(ret_blame, line, STATUS_MISSING, "there is no column \"%.*s\"",
                               (int)rules->list[r].right.bytes, (const char *)rules->list[r].right.data);
+    rules = &model->importer->guide.choices;
+    for (uint32_t r = 0; r < rules->count; r++)
+        if (((model->reading->choices_met | model->importer->choices_met) >> r & 1) == 0)
+            return blame_line(ret_blame, line, STATUS_MISSING,
+                              "there is no column \"%.*s\" in any of the files (--only)",
+                              (int)rules->list[r].left.bytes, (const char *)rules->list[r].left.data);
     return STATUS_OK;
 }
 

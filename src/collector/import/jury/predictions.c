@@ -192,6 +192,15 @@ static enum status predictions_take(void *context, const struct prediction *row,
     return work->is_answers || row->is_pending ? STATUS_OK : predictions_take_guess(work, row, at, ret_blame);
 }
 
+static uint32_t predictions_votes_on(void *context, struct slice subject, int8_t *ret_votes) {
+    const struct predictions *predictions = ((const struct predictions_work *)context)->predictions;
+    const struct lineup *lineup = &predictions->lineup;
+    const struct dictionary_entry *entry = dictionary_find(&predictions->subjects, subject);
+    if (entry == NULL || lineup_crowd(lineup) != NULL) return 0;
+    for (uint32_t j = 0; j < lineup->judges_count; j++) ret_votes[j] = lineup->judges[j].answers[entry->value - 1];
+    return lineup->judges_count;
+}
+
 /* Files. */
 
 static enum status predictions_read(struct importer *importer, struct input *input, struct predictions_work *work,
@@ -218,6 +227,7 @@ static enum status predictions_read(struct importer *importer, struct input *inp
                                      .precedent = precedent,
                                      .ret_precedent = ret_precedent,
                                      .wants_answers = work->is_answers,
+                                     .votes_on = work->is_answers ? predictions_votes_on : NULL,
                                      .takes_truth = predictions_takes_truth(work),
                                      .shares_guide = !work->is_alone || work->predictions->ignores_truth,
                                      .is_alone = work->is_alone};

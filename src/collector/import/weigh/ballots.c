@@ -18,6 +18,8 @@ struct ballots_work {
     struct dictionary votes;            /* the first `remembered`: only a judge of several files needs them */
     size_t remembered;
     const char *named, *numbered; /* a file that names its subjects, and one that doesn't */
+    int8_t *table;                /* of the votes, by subject and judge, once the answers ask for it */
+    size_t table_subjects;
 };
 
 static uint32_t ballots_place(struct dictionary *places, json_t *names, struct slice name) {
@@ -93,6 +95,28 @@ static enum status ballots_take(void *context, const struct prediction *row, str
     return work->is_answers || row->is_pending ? STATUS_OK : ballots_add_vote(work, row, subject, ret_blame);
 }
 
+static uint32_t ballots_votes_on(void *context, struct slice subject, int8_t *ret_votes) {
+    struct ballots_work *work = context;
+    const struct dictionary_entry *entry = dictionary_find(&work->subjects, subject);
+    const size_t judges = work->judges.count;
+    if (work->table == NULL) {
+        work->table_subjects = work->subjects.count;
+        if (entry == NULL || judges == 0 || judges > MEMBERS_MAX ||
+            judges * work->table_subjects > (size_t)4 * BALLOTS_MAX)
+            return 0;
+        work->table = malloc(judges * work->table_subjects);
+        CHECK(work->table != NULL);
+        memset(work->table, -1, judges * work->table_subjects);
+        for (const struct ballot *ballot = work->ballots->list; ballot < work->ballots->list + work->ballots->count;
+             ballot++)
+            if (ballot->vote != PLAIN_NO_VOTE)
+                work->table[ballot->subject * judges + ballot->judge] = (int8_t)ballot->vote;
+    }
+    if (entry == NULL || entry->value > work->table_subjects) return 0;
+    memcpy(ret_votes, &work->table[(entry->value - 1) * judges], judges);
+    return (uint32_t)judges;
+}
+
 enum status ballots_read(struct importer *importer, struct input *inputs, size_t count, bool has_answers,
                          struct ballots *ballots) {
     struct ballots_work work = {.ballots = ballots};
@@ -117,6 +141,7 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
                                          .is_measured = has_answers,
                                          .takes_truth = ballots->takes_truth,
                                          .wants_answers = work.is_answers,
+                                         .votes_on = work.is_answers ? ballots_votes_on : NULL,
                                          .shares_guide = count > 1,
                                          .is_alone = count == 1};
         status = input_grouped_rows(importer, &inputs[i], &reading, &groups);
@@ -130,6 +155,7 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
     dictionary_free(&work.judges);
     dictionary_free(&work.subjects);
     dictionary_free(&work.votes);
+    free(work.table);
     return status;
 }
 

@@ -37,6 +37,17 @@ enum status input_merge(struct importer *importer, struct input *input, struct m
     return status == STATUS_OK ? STATUS_OK : input_refuse(importer, input->name, status, &blame, "");
 }
 
+static void input_note_unanswered(struct importer *importer, const struct upload_reading *reading) {
+    static const char *const kinds[WORK_STATES] = {
+        [WORK_REJECTED] = "rejected", [WORK_SKIPPED] = "skipped", [WORK_OPEN] = "open", [WORK_FAILED] = "failed"};
+    struct blame counts = {0};
+    for (enum work_state state = WORK_REJECTED; state < WORK_STATES; state++)
+        if (reading->unanswered[state] > 0)
+            advice_add(&counts, "%s%u %s", counts.text[0] != '\0' ? ", " : "", reading->unanswered[state],
+                       kinds[state]);
+    if (counts.text[0] != '\0') importer_note(importer, "%s: work that is no answer: %s", reading->name, counts.text);
+}
+
 enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading) {
     return input_grouped_rows(importer, input, reading, NULL);
 }
@@ -52,6 +63,8 @@ enum status input_grouped_rows(struct importer *importer, struct input *input, s
     reading->guide = &importer->guide;
     reading->layouts = reading->predict != NULL ? importer->layouts : NULL;
     reading->name = input->name;
+    reading->sheet = input->sheet;
+    importer->has_read_workbook |= input->is_workbook;
     reading->certain = UPLOAD_CERTAIN_DEFAULT;
     reading->now_us = (uint64_t)time(NULL) * 1000000;
     enum status status = format == SNIFFED_TABLE
@@ -59,7 +72,9 @@ enum status input_grouped_rows(struct importer *importer, struct input *input, s
                              : upload_from_json(input->text, input->bytes, reading, &upload, &blame);
     upload_free(&upload);
     if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
+    importer->choices_met |= reading->choices_met;
     layouts_print_warnings(importer);
+    input_note_unanswered(importer, reading);
     tally_add_evidence(&tally, reading);
     if (reading->checked != NULL) { /* most rows were passed over, so there is nothing to count */
         if (!importer->is_json && reading->checked_column.text[0] != '\0')
@@ -89,6 +104,12 @@ enum status input_check_rules(struct importer *importer, uint64_t rules_met) {
         struct slice name = importer->guide.columns.list[r].right;
         if ((rules_met >> r & 1) == 0)
             return importer_fail(importer, STATUS_MISSING, "there is no column \"%.*s\" in any of the files",
+                                 (int)name.bytes, (const char *)name.data);
+    }
+    for (uint32_t r = 0; r < importer->guide.choices.count; r++) {
+        struct slice name = importer->guide.choices.list[r].left;
+        if ((importer->choices_met >> r & 1) == 0)
+            return importer_fail(importer, STATUS_MISSING, "there is no column \"%.*s\" in any of the files (--only)",
                                  (int)name.bytes, (const char *)name.data);
     }
     return STATUS_OK;

@@ -42,7 +42,9 @@ struct evidence_file {
     bool is_skimmed;               /* the survey takes only the rows that have a new label */
     struct short_path *short_path; /* may be NULL */
     struct blame lack;             /* about the first row that has no amount */
-    uint32_t count;                /* of the fields seen so far */
+    enum status refusal;           /* that waits until a draft of the layout has all labels */
+    struct blame why;
+    uint32_t count; /* of the fields seen so far */
     struct column columns[CSV_FIELDS_MAX];
 };
 
@@ -127,6 +129,28 @@ static struct evidence_terms evidence_terms_of_row(const struct evidence_file *f
     return terms;
 }
 
+static bool evidence_is_drafted(const struct evidence_file *file) {
+    return file->upload != NULL && layouts_list_labels(file->reading->layouts) && file->reading->memory == NULL;
+}
+
+/* For a draft, the first refusal is put off, and the other rows are only looked at. */
+static enum status evidence_put_off(struct evidence_file *file, enum status status, const struct blame *blame) {
+    if (status == STATUS_OK || !evidence_is_drafted(file)) return status;
+    if (file->refusal == STATUS_OK) {
+        file->refusal = status;
+        file->why = *blame;
+    }
+    return STATUS_OK;
+}
+
+static enum status evidence_propose(struct evidence_file *file, enum status named, struct blame *ret_blame) {
+    if (named != STATUS_OK) file->row.layout.count = 0;
+    const enum status status = named != STATUS_OK ? named : layout_propose(&file->row, file->reading, ret_blame);
+    return status != STATUS_OK && evidence_is_drafted(file) && layout_draft(&file->row, file->reading)
+               ? evidence_put_off(file, status, ret_blame)
+               : status;
+}
+
 static enum status evidence_settle(struct evidence_file *file, struct blame *ret_blame) {
     struct upload_reading *reading = file->reading;
     struct evidence_row *row = &file->row;
@@ -134,17 +158,18 @@ static enum status evidence_settle(struct evidence_file *file, struct blame *ret
     for (uint32_t i = 0; i < row->record->count; i++)
         row->surveyed[i] = survey_column_of(&file->survey, row->record->columns[i], i);
     const bool is_pinned = layouts_are_pinned(reading->layouts);
-    const enum status named =
-        row_find_roles(row, reading->guide, file->terms.kind, reading->topic != NULL, ret_blame);
-    if (!is_pinned) TRY(named);
+    const enum status named = row_find_roles(row, reading, file->terms.kind, ret_blame);
+    if (!is_pinned && !evidence_is_drafted(file)) TRY(named);
     if (file->upload != NULL) {
         row->terms = evidence_terms_of_row(file);
         if (file->terms.kind == EVIDENCE_READINGS) survey_find_quantities(row);
         /* What comes through a pipe is from now, whatever other times it mentions. */
         if (reading->topic != NULL && reading->memory == NULL && !reading->is_fresh) survey_find_time(row);
-        TRY((is_pinned ? layout_take_pinned : layout_propose)(row, reading, ret_blame));
+        TRY(is_pinned ? layout_take_pinned(row, reading, ret_blame) : evidence_propose(file, named, ret_blame));
+        if (reading->wants_answers) row->work = exports_find_work(row->record);
         if (row->record->form == NULL || row->record->count > file->count) layouts_note_layout(row, reading);
-        TRY(proposal_check_columns(row, reading, ret_blame));
+        if (file->refusal == STATUS_OK)
+            TRY(evidence_put_off(file, proposal_check_columns(row, reading, ret_blame), ret_blame));
         if (row->has[COLUMN_QUESTION]) reading->hypotheses = NULL;
         if (!reading->wants_answers)
             TRY(base_rates_of(reading->guide, row->terms.hypotheses, &row->rates, ret_blame));
@@ -206,6 +231,17 @@ static bool evidence_has_amount(const struct evidence_file *file) {
     return false;
 }
 
+/* Counts a task that is open, or whose work was skipped or rejected. */
+static bool evidence_passes_over_task(struct evidence_file *file) {
+    struct upload_reading *reading = file->reading;
+    const enum work_state state = upload_takes_answers(reading) ? exports_state(&file->row) : WORK_DONE;
+    if (state == WORK_DONE || !row_is_chosen(&file->row, reading->guide)) return false;
+    reading->unanswered[state]++;
+    reading->notes.rows++;
+    reading->omitted.counts[OMISSION_SILENT]++;
+    return true;
+}
+
 /* A row that lacks an amount is refused last, since a fault in the syntax says more. STATUS_TOO_MANY ends a survey. */
 static enum status evidence_take_row(void *context, const struct named_row *record, struct blame *ret_blame) {
     struct evidence_file *file = context;
@@ -221,6 +257,9 @@ static enum status evidence_take_row(void *context, const struct named_row *reco
     }
     size_t count = file->upload->count;
     file->row.number++;
+    if (evidence_passes_over_task(file)) return STATUS_OK;
+    if (layouts_list_labels(reading->layouts)) row_list_labels(&file->row, reading);
+    if (file->refusal != STATUS_OK) return STATUS_OK;
     bool is_bare = !evidence_has_amount(file), is_among_others = file->reading->topic != NULL || record->form != NULL;
     /* Devices send other messages too. */
     if (is_bare && is_among_others) {
@@ -229,8 +268,9 @@ static enum status evidence_take_row(void *context, const struct named_row *reco
         if (file->lack.text[0] == '\0') (void)evidence_refuse_lack(file, &file->lack);
         return STATUS_OK;
     }
-    TRY(proposal_check_row(&file->row, reading, ret_blame));
-    TRY(row_put(&file->row, reading, file->upload, ret_blame));
+    enum status status = proposal_check_row(&file->row, reading, ret_blame);
+    if (status == STATUS_OK) status = row_put(&file->row, reading, file->upload, ret_blame);
+    if (status != STATUS_OK) return evidence_put_off(file, status, ret_blame);
     /* Of a row that has nothing else, the member says what it lacks. */
     bool has_others =
         file->row.has[COLUMN_REMARK] || file->row.has[COLUMN_SUBJECT] || !file->row.has[COLUMN_QUESTION];
@@ -252,9 +292,23 @@ static struct slice evidence_anchor(const struct guide *guide) {
     return slice_of(NULL, 0);
 }
 
+/* `import` reads the answers before the votes, which it can only take from one control. */
+static bool evidence_names_controls(const struct upload_reading *reading) {
+    const struct column control = {slice_of_text("from_name"), 0};
+    for (uint32_t r = 0; reading->votes_on == NULL && r < reading->guide->choices.count; r++)
+        if (column_is(control, reading->guide->choices.list[r].left)) return true;
+    return scan_is(layouts_role_in_votes(reading->layouts, "from_name"), "subject");
+}
+
 /* A path to the votes or numbers overrides what a format would give. */
 static enum status evidence_read_json(struct evidence_file *file, struct slice text, struct blame *ret_blame) {
-    struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame};
+    const struct upload_reading *reading = file->reading;
+    const bool takes_answers = upload_takes_answers(reading);
+    const struct logs_answers answers = {file->terms.hypotheses, reading->guide,
+                                         takes_answers && evidence_names_controls(reading),
+                                         layouts_are_pinned(reading->layouts) || file->upload == NULL};
+    struct logs_reader reader = {evidence_take_row, file, reading->now_us, ret_blame,
+                                 takes_answers ? &answers : NULL};
     if (!layouts_are_pinned(file->reading->layouts)) file->row.anchor = evidence_anchor(file->reading->guide);
     const struct slice anchor = file->row.anchor;
     file->is_table = false;
@@ -300,6 +354,7 @@ static enum status evidence_open_table(struct evidence_file *file, char *text, s
                                        struct blame *ret_blame) {
     if (layouts_are_pinned(file->reading->layouts)) {
         const struct sheet_start start = layout_find_start(file->reading, slice_of(text, bytes));
+        TRY(layout_check_separator(file->reading, slice_of(text, bytes), ret_blame));
         return start.separator != 0
                    ? sheet_open_at(text, bytes, start, ret_sheet, ret_blame)
                    : blame_line(ret_blame, 1, STATUS_CONFLICT,
@@ -307,6 +362,7 @@ static enum status evidence_open_table(struct evidence_file *file, char *text, s
                                 layout_holds(file->reading));
     }
     const bool is_nameless = file->reading->topic != NULL && file->terms.kind == EVIDENCE_VOTES &&
+                             guide_release(file->reading->guide) != RELEASE_0_7 &&
                              sheet_would_take_row(text, bytes, evidence_judge_header, file->reading);
     enum status status =
         is_nameless ? STATUS_MISSING
@@ -375,14 +431,15 @@ static enum status evidence_take_rows(struct evidence_file *file, struct sheet *
     }
     if (file->upload != NULL) TRY(evidence_take_zone(file, ret_blame));
     file->reading->first_line = sheet->csv.line;
-    if (file->upload != NULL) file->short_path = short_path_open(&file->row, file->reading, sheet);
+    if (file->upload != NULL && file->refusal == STATUS_OK)
+        file->short_path = short_path_open(&file->row, file->reading, sheet);
     for (struct sheet_row row;;) {
         enum status status = sheet_next(sheet, &row, ret_blame);
         if (status != STATUS_OK) return status == STATUS_NOT_FOUND ? STATUS_OK : status;
         record->line = row.line;
         TRY(evidence_take_values(file, sheet, ret_blame));
         TRY(evidence_take_row(file, record, ret_blame));
-        if (file->short_path != NULL) short_path_run(file->short_path);
+        if (file->short_path != NULL && file->refusal == STATUS_OK) short_path_run(file->short_path);
         if (file->is_skimmed && file->survey.rows >= SURVEY_ROWS) survey_skim(&file->survey, sheet);
     }
 }
@@ -418,7 +475,7 @@ static enum status evidence_read_lines(struct evidence_file *file, char *text, s
 
 static enum status evidence_read_text(struct evidence_file *file, char *text, size_t bytes, struct blame *ret_blame) {
     struct sheet sheet = {0};
-    struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame};
+    struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame, NULL};
     bool is_numbered = scan_only(evidence_anchor(file->reading->guide), SCAN_DIGITS) ||
                        (layouts_are_pinned(file->reading->layouts) &&
                         layout_find_start(file->reading, slice_of(text, bytes)).separator != 0);
@@ -467,6 +524,8 @@ static void evidence_file_close(struct evidence_file *file) {
     survey_free(&file->survey);
     json_decref(file->memory.agreed);
     dictionary_free(&file->memory.votes);
+    label_list_free(&file->memory.labels);
+    proposal_free_rivals(file->memory.rivals);
     free(file);
 }
 
@@ -549,8 +608,8 @@ static uint64_t evidence_keep_rules(const struct survey *survey, bool is_left, s
     uint32_t kept = 0;
     for (uint32_t r = 0; r < rules->count; r++) {
         struct slice name = is_left ? rules->list[r].left : rules->list[r].right;
-        bool is_met = survey->count == 0 ||
-                      (survey->columns[0].column.number == 0 && (survey->form != NULL || scan_has(name, "*")));
+        bool is_met = survey->count == 0 || (survey->columns[0].column.number == 0 &&
+                                             ((survey->form != NULL && !is_left) || scan_has(name, "*")));
         for (uint32_t i = 0; i < survey->count; i++) is_met |= column_is(survey->columns[i].column, name);
         if (!is_met) continue;
         rules->list[kept++] = rules->list[r];
@@ -560,9 +619,10 @@ static uint64_t evidence_keep_rules(const struct survey *survey, bool is_left, s
     return met;
 }
 
-/* Of a guide for several files, the part that is about this one. Known answers are the same whichever judges are chosen. */
+/* Of a guide for several files, the part that is about this one. JSON may have a field only in its later objects, and a pipe in later pieces. */
 static void evidence_narrow_guide(struct upload_reading *reading, struct slice text, bool is_json,
                                   struct guide *ret_guide) {
+    reading->choices_met = UINT64_MAX;
     if (!reading->shares_guide || !guide_has_columns(reading->guide)) return;
     struct upload_reading unguided = {.topic = reading->topic,
                                       .layouts = reading->layouts,
@@ -572,7 +632,12 @@ static void evidence_narrow_guide(struct upload_reading *reading, struct slice t
     evidence_survey(file, text, is_json);
     *ret_guide = *reading->guide;
     reading->rules_met = evidence_keep_rules(&file->survey, false, &ret_guide->columns);
-    if (reading->wants_answers) (void)evidence_keep_rules(&file->survey, true, &ret_guide->choices);
+    if (reading->memory == NULL) reading->choices_met = evidence_keep_rules(&file->survey, true, &ret_guide->choices);
+    if (is_json && ret_guide->choices.count < reading->guide->choices.count) {
+        evidence_survey_rest(file, text, true);
+        ret_guide->choices = reading->guide->choices;
+        reading->choices_met = evidence_keep_rules(&file->survey, true, &ret_guide->choices);
+    }
     reading->guide = ret_guide;
     evidence_file_close(file);
 }
@@ -632,8 +697,14 @@ static enum status evidence_read(char *table, struct slice text, struct upload_r
                                        : evidence_read_json(file, text, ret_blame);
     short_path_close(file->short_path);
     file->short_path = NULL;
+    if (file->refusal != STATUS_OK) {
+        status = file->refusal;
+        *ret_blame = file->why;
+    }
     if (status == STATUS_OK) status = evidence_conclude(file, ret_blame);
+    if (status == STATUS_OK) status = proposal_check_rivals(&file->memory, reading, ret_blame);
     if (status == STATUS_OK) status = proposal_check_file(reading, ret_blame);
+    layouts_end_file(reading, &file->memory.labels, status != STATUS_OK);
     reading->guide = shared;
     if (reading->memory == NULL) evidence_file_close(file);
     return status;

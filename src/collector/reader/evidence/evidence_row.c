@@ -211,9 +211,8 @@ static void row_count(const struct row_work *work) {
 
 static enum status row_put_one(const struct evidence_row *row, uint32_t spread, struct upload_reading *reading,
                                struct upload *upload, struct blame *ret_blame) {
-    const struct named_row *record = row->record;
     reading->notes.rows++;
-    if (!guide_chooses(reading->guide, record->columns, record->values, record->count)) {
+    if (!row_is_chosen(row, reading->guide)) {
         reading->omitted.counts[OMISSION_UNCHOSEN]++;
         return STATUS_OK;
     }

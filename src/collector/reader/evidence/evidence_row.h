@@ -4,6 +4,7 @@
 
 #include "reader/evidence/base_rates.h"
 #include "reader/evidence/upload.h"
+#include "reader/layout/label_list.h"
 #include "reader/table/records.h"
 #include "reader/table/sheet.h"
 #include "text/dictionary.h"
@@ -46,14 +47,17 @@ struct vote_layout {
     uint32_t numbers[CSV_FIELDS_MAX];    /* for a column of labels, that of its confidence */
     uint32_t
         owners[CSV_FIELDS_MAX]; /* for that one, the class that it is always the probability of, or PLAIN_NO_VOTE */
-    bool is_aside[CSV_FIELDS_MAX];      /* known to hold no vote */
-    bool is_watched[CSV_FIELDS_MAX];    /* passed over, but it must agree with the vote */
-    bool is_rival[CSV_FIELDS_MAX];      /* the same for the truth */
-    bool has_shares[CSV_FIELDS_MAX];    /* votes that are probabilities, even 0 and 1 */
-    bool may_be_low[CSV_FIELDS_MAX];    /* a confidence that is below chance is still its label's */
-    const char *judges[CSV_FIELDS_MAX]; /* NULL: as in the heading */
-    const json_t *pinned;               /* the file of layouts that this is from; NULL for a proposal */
-    bool skips_odd_truths;              /* a truth that is no class is unknown */
+    bool is_aside[CSV_FIELDS_MAX];        /* known to hold no vote */
+    bool is_watched[CSV_FIELDS_MAX];      /* passed over, but it must agree with the vote */
+    bool has_shares[CSV_FIELDS_MAX];      /* votes that are probabilities, even 0 and 1 */
+    bool may_be_low[CSV_FIELDS_MAX];      /* a confidence that is below chance is still its label's */
+    const char *judges[CSV_FIELDS_MAX];   /* NULL: as in the heading */
+    const json_t *pinned;                 /* the file of layouts that this is from; NULL for a proposal */
+    bool ignores_others;                  /* than the columns that it names */
+    bool is_exact;                        /* that file lists all labels, so none is interpreted */
+    const json_t *labels[CSV_FIELDS_MAX]; /* then each one's class, or null; NULL: just the classes' names */
+    struct guide_rules choices;           /* the layout's own */
+    bool skips_odd_truths;                /* a truth that is no class is unknown */
     bool has_watched, has_rivals, has_precedent;
     bool lacks_label; /* a lone number may be the confidence of a label that was not found */
 };
@@ -62,7 +66,14 @@ struct vote_layout {
 struct row_memory {
     json_t *agreed;
     struct dictionary votes;
-    unsigned ruled_out; /* senses of the number beside a label */
+    unsigned ruled_out;       /* senses of the number beside a label */
+    struct label_list labels; /* reader/layout/label_list.h */
+    struct rivals *rivals;    /* of the truth (reader/guess/proposal.h); may be NULL */
+};
+
+/* The columns in which a tool's flat export says what has become of a task; LAYOUT_NONE where it has none. */
+struct work_columns {
+    uint32_t status, rejection, annotation, cancellation, reviews;
 };
 
 struct evidence_row {
@@ -72,6 +83,7 @@ struct evidence_row {
     struct vote_layout layout;
     struct sheet_start start; /* of a table; else all zeros */
     struct slice anchor;      /* of JSON (reader/table/records.h) */
+    struct work_columns work;
     struct base_rates rates;
     const struct named_row *record;
     uint64_t number;            /* among the file's, from 1 */
@@ -89,13 +101,27 @@ struct evidence_row {
 /* guess/layout_names.c: whether a name is one of those that evidence has. */
 bool row_knows(const struct guide *guide, struct slice name);
 /* Gives each column of the record its role, by the guide, the format or its name. STATUS_BAD_VALUE: two have the same name. */
-enum status row_find_roles(struct evidence_row *row, const struct guide *guide, enum row_kind kind, bool is_topic,
+enum status row_find_roles(struct evidence_row *row, const struct upload_reading *reading, enum row_kind kind,
                            struct blame *ret_blame) MUST_USE;
 void row_spread(struct evidence_row *row, uint32_t column, enum column_role role);
 
 /* The first and the last step of any layout: its classes, and what saves each row a search. STATUS_TOO_MANY. */
 enum status row_begin_layout(struct evidence_row *row, struct blame *ret_blame) MUST_USE;
 void row_index_layout(struct evidence_row *row);
+
+/* By the user's rules and the layout's. */
+static inline bool row_is_chosen(const struct evidence_row *row, const struct guide *guide) {
+    const struct named_row *record = row->record;
+    return guide_chooses(guide, record->columns, record->values, record->count) &&
+           (row->layout.choices.count == 0 ||
+            choices_admit(&row->layout.choices, record->columns, record->values, record->count));
+}
+
+/* In a file of answers; LAYOUT_NONE if no one column has them. */
+static inline uint32_t row_answer_column(const struct evidence_row *row) {
+    const uint32_t *places = row->layout.places;
+    return places[places[COLUMN_TRUTH] != LAYOUT_NONE && row->record->form == NULL ? COLUMN_TRUTH : COLUMN_VOTE];
+}
 
 /* Of a column that is spread; may be empty. */
 static inline struct slice row_judge(const struct evidence_row *row, uint32_t column) {
@@ -114,6 +140,9 @@ static inline bool row_has_amount(const struct evidence_row *row) {
 /* Says that the readings are in these units and not in the wanted one. Returns STATUS_BAD_VALUE. */
 enum status row_refuse_units(const struct upload_reading *reading, const char *units, struct slice wanted,
                              uint64_t line, struct blame *ret_blame);
+
+/* row_label.c: adds the row's labels to those that a saved layout will list. */
+void row_list_labels(const struct evidence_row *row, struct upload_reading *reading);
 
 /* Appends the row or counts why not, or refuses it: STATUS_BAD_VALUE, STATUS_BAD_FORMAT, STATUS_TOO_LARGE,
  * STATUS_MISSING, STATUS_CONFLICT, STATUS_WRONG_HYPOTHESES. */

@@ -9,6 +9,7 @@
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 #include "reader/evidence/logs.h"
+#include "reader/evidence/vote.h"
 #include "text/scan.h"
 
 enum { JUDGED_DATA_FIELDS_MAX = 128, JUDGED_NAME_BYTES_MAX = 80 };
@@ -154,7 +155,9 @@ static enum status promptfoo_read(struct judged_file *judged, const json_t *rows
                            has_prompts ? COLUMN_SUBJECT : COLUMN_IGNORE);
         named_row_add_text(record, "provider", promptfoo_provider(judged, row),
                            has_providers ? COLUMN_SUBJECT : COLUMN_IGNORE);
-        named_row_add_text(record, "success", promptfoo_vote(row), COLUMN_VOTE);
+        const char *vote = promptfoo_vote(row);
+        named_row_add_text(record, "success", vote, COLUMN_VOTE);
+        record->state = scan_is(slice_of_text(vote), "error unrated") ? WORK_FAILED : WORK_DONE;
         judged_add_data(judged, "metadata", judged_get(row, "testCase", "metadata"));
         judged_add_data(judged, "vars", json_object_get(row, "vars"));
         status = judged_emit(judged);
@@ -173,7 +176,8 @@ static enum status inspect_emit(struct judged_file *judged, const json_t *log, c
     const json_t *epoch = json_object_get(sample, "epoch");
     int grade = scan_rank(slice_of_text(vote), "C I P N");
     if (json_integer_value(epoch) > 1) id = judged_join(judged, id, " #", judged_text(judged, epoch));
-    if (json_is_object(json_object_get(sample, "error"))) vote = "error", grade = -1;
+    record->state = json_is_object(json_object_get(sample, "error")) ? WORK_FAILED : WORK_DONE;
+    if (record->state == WORK_FAILED) vote = "error", grade = -1;
     named_row_add_text(record, "task", judged_text(judged, judged_get(log, "eval", "task")), COLUMN_SUBJECT);
     named_row_add_text(record, "id", id, COLUMN_SUBJECT);
     named_row_add_text(record, "scorer", judged_join(judged, scorer, ".", part), COLUMN_SOURCE);
@@ -221,8 +225,15 @@ static const json_t *studio_choice(const json_t *result) {
     return json_array_size(choices) == 1 ? json_array_get(choices, 0) : choices;
 }
 
-/* The controls with choices, as keys. */
-static json_t *studio_find_controls(const json_t *tasks) {
+static bool studio_is_class(const json_t *choice, const struct logs_answers *answers) {
+    if (answers == NULL || !json_is_string(choice)) return false;
+    const struct slice word = vote_map(answers->guide, (struct column){slice_of_text("choices"), 0},
+                                       slice_of_text(json_string_value(choice)));
+    return vote_find(answers->classes, word, PLAIN_NO_VOTE) != PLAIN_NO_VOTE;
+}
+
+/* The controls with choices, as keys. Each says whether one of its choices is a class of the answers. */
+static json_t *studio_find_controls(const json_t *tasks, const struct logs_answers *answers) {
     json_t *controls = json_object();
     for (size_t t = 0; t < json_array_size(tasks); t++) {
         const json_t *annotations = json_object_get(json_array_get(tasks, t), "annotations");
@@ -230,12 +241,42 @@ static json_t *studio_find_controls(const json_t *tasks) {
             const json_t *results = json_object_get(json_array_get(annotations, a), "result");
             for (size_t r = 0; r < json_array_size(results); r++) {
                 const char *name = json_string_value(json_object_get(json_array_get(results, r), "from_name"));
-                if (name != NULL && studio_choice(json_array_get(results, r)) != NULL)
-                    MUST(json_object_set(controls, name, json_null()));
+                const json_t *choice = studio_choice(json_array_get(results, r));
+                if (name != NULL && choice != NULL && !json_is_true(json_object_get(controls, name)))
+                    MUST(json_object_set(controls, name, json_boolean(studio_is_class(choice, answers))));
             }
         }
     }
     return controls;
+}
+
+/* Keeps the controls that may hold the answers: those that the user chooses, or else those that have the classes. */
+static void studio_narrow_controls(json_t *controls, const struct guide *guide) {
+    const struct column column = {slice_of_text("from_name"), 0};
+    struct guide_rules chosen = {0};
+    json_t *kept = json_object(), *has_class;
+    const char *name;
+    for (uint32_t r = 0; guide != NULL && r < guide->choices.count; r++)
+        if (column_is(column, guide->choices.list[r].left)) chosen.list[chosen.count++] = guide->choices.list[r];
+    json_object_foreach(controls, name, has_class) {
+        const struct slice value = slice_of_text(name);
+        if (chosen.count > 0 ? choices_admit(&chosen, &column, &value, 1) : json_is_true(has_class))
+            MUST(json_object_set(kept, name, has_class));
+    }
+    if (json_object_size(kept) > 0) MUST(json_object_clear(controls));
+    MUST(json_object_update(controls, kept));
+    json_decref(kept);
+}
+
+/* Of several reviews, the last decides. */
+static enum work_state studio_state(struct judged_file *judged, const json_t *annotation) {
+    const json_t *reviews = json_object_get(annotation, "reviews");
+    if (annotation == NULL) return WORK_OPEN;
+    if (json_is_true(json_object_get(annotation, "was_cancelled"))) return WORK_SKIPPED;
+    return json_is_false(json_object_get(json_array_get(reviews, json_array_size(reviews) - 1), "accepted")) ||
+                   strcmp(judged_text(judged, json_object_get(annotation, "last_action")), "rejected") == 0
+               ? WORK_REJECTED
+               : WORK_DONE;
 }
 
 /* An annotation that is marked as the ground truth is the known answer, and nobody's vote. */
@@ -250,9 +291,11 @@ static enum status studio_emit(struct judged_file *judged, const json_t *task, c
             strcmp(judged_text(judged, json_object_get(result, "from_name")), control) == 0)
             choice = judged_text(judged, studio_choice(result));
     }
-    if (json_is_true(json_object_get(annotation, "was_cancelled"))) choice = "cancelled";
+    record->state = studio_state(judged, annotation);
+    if (record->state == WORK_SKIPPED) choice = "cancelled";
     if (json_is_object(by)) by = json_object_get(by, json_object_get(by, "email") != NULL ? "email" : "id");
     bool is_truth = json_is_true(json_object_get(annotation, "ground_truth"));
+    if (is_truth && judged->reader.answers == NULL) record->state = WORK_OPEN;
     /* The rows of a sample keep their subjects. */
     const json_t *drawn = judged_get(task, "data", "draw") != NULL ? judged_get(task, "data", "subject") : NULL;
     named_row_add_text(record, "id", judged_text(judged, json_object_get(task, "id")),
@@ -260,7 +303,7 @@ static enum status studio_emit(struct judged_file *judged, const json_t *task, c
     if (drawn != NULL) named_row_add_text(record, "subject", judged_text(judged, drawn), COLUMN_SUBJECT);
     named_row_add_text(record, "from_name", control, has_controls ? COLUMN_SUBJECT : COLUMN_IGNORE);
     named_row_add_text(record, "completed_by", judged_text(judged, by), COLUMN_SOURCE);
-    named_row_add_text(record, "choices", is_truth || annotation == NULL ? LOGS_PENDING : choice, COLUMN_VOTE);
+    named_row_add_text(record, "choices", record->state == WORK_OPEN ? LOGS_PENDING : choice, COLUMN_VOTE);
     if (is_truth) named_row_add_text(record, "ground_truth", choice, COLUMN_TRUTH);
     judged_add_data(judged, "meta", json_object_get(task, "meta"));
     judged_add_data(judged, "data", json_object_get(task, "data"));
@@ -278,8 +321,17 @@ static enum status studio_read_task(struct judged_file *judged, const json_t *ta
 
 static enum status studio_read(struct judged_file *judged, const json_t *tasks) {
     enum { CONTROLS_MAX = 32 };
-    json_t *controls = studio_find_controls(tasks);
+    const struct logs_answers *answers = judged->reader.answers;
+    json_t *controls = studio_find_controls(tasks, answers);
     enum status status = STATUS_OK;
+    if (answers != NULL && !answers->names_controls) studio_narrow_controls(controls, answers->guide);
+    if (answers != NULL && !answers->is_pinned && json_object_size(controls) > 1 &&
+        judged_get(json_array_get(tasks, 0), "data", "draw") != NULL) {
+        status = blame_line(judged->reader.blame, 0, STATUS_CONFLICT,
+                            "several controls may hold the answers to this sample; choose one, as with ");
+        advice_only(judged->reader.blame, (struct column){slice_of_text("from_name"), 0},
+                    slice_of_text(json_object_iter_key(json_object_iter(controls))));
+    }
     judged->record.form = "Label Studio";
     if (json_object_size(controls) == 0 || json_object_size(controls) > CONTROLS_MAX)
         status = blame_line(

@@ -5,17 +5,28 @@
 #ifndef READER_LOGS_H
 #define READER_LOGS_H
 
+#include <jansson.h>
+
 #include "reader/table/records.h"
 #include "reader/table/sheet.h"
 
 /* Stands in place of a vote that has not been cast, unlike an abstention. */
 #define LOGS_PENDING "pending"
 
+/* A file of answers has one for each task, whatever else its annotators were asked. */
+struct logs_answers {
+    const json_t *classes;
+    const struct guide *guide;
+    bool names_controls; /* the members' subjects do, as in "17/sentiment" */
+    bool is_pinned;      /* so a layout may choose the control */
+};
+
 struct logs_reader {
     records_visit *visit;
     void *context;
     uint64_t now_us; /* for relative times */
     struct blame *blame;
+    const struct logs_answers *answers; /* NULL unless the file holds answers */
 };
 
 /* JSON of promptfoo, inspect_ai and Label Studio. Rows have line 0. */

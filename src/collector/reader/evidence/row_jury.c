@@ -8,6 +8,7 @@
 #include "reader/evidence/row_work.h"
 #include "reader/evidence/vote.h"
 #include "reader/guess/layout.h"
+#include "reader/guess/proposal.h"
 #include "reader/guess/survey.h"
 #include "reader/layout/layouts.h"
 #include "text/plain.h"
@@ -91,6 +92,12 @@ static enum status jury_check_repeat(struct row_work *work, const struct jury_na
     for (uint32_t i = 0; i < work->row->record->count && work->row->has[COLUMN_SUBJECT]; i++) {
         if (work->row->roles[i] != COLUMN_REMARK || work->row->surveyed[i]->kind < HEADING_ID) continue;
         advice_add(work->blame, ", as in ");
+        /* Workers are few, and come again and again. As subjects, they would make each vote a case. */
+        const struct survey_column *ids = work->row->surveyed[i];
+        if (!work->row->has[COLUMN_SOURCE] && row_is_compared(work->reading) && ids->counted > 2 * ids->words.count) {
+            advice_column(work->blame, COLUMN_SOURCE, work->row->record->columns[i]);
+            advice_add(work->blame, " for a judge, or ");
+        }
         advice_column(work->blame, COLUMN_SUBJECT, cell.column);
         advice_add(work->blame, " ");
         advice_column(work->blame, COLUMN_SUBJECT, work->row->record->columns[i]);
@@ -100,12 +107,12 @@ static enum status jury_check_repeat(struct row_work *work, const struct jury_na
 }
 
 /* "none" or "error" may be a class. Its cases would be left out of the known ones, and a model's mistakes on them too. */
-static enum status jury_check_unanswered(const struct row_work *work, uint32_t column) {
+enum status row_check_unanswered(const struct row_work *work, uint32_t column) {
     const struct named_row *record = work->row->record;
-    if (column == LAYOUT_NONE || record->form != NULL) return STATUS_OK;
+    if (column == LAYOUT_NONE || record->form != NULL || work->row->layout.is_exact) return STATUS_OK;
     struct cell cell = {record->columns[column], COLUMN_TRUTH, record->line, scan_trim(record->values[column])};
     if (cell.value.bytes == 0 || guide_map_rest(work->reading->guide, cell.column).bytes > 0 ||
-        scan_is(vote_map(work->reading->guide, cell.column, cell.value), "skip pending na n/a nan null ? -"))
+        scan_is(vote_map(work->reading->guide, cell.column, cell.value), "skip abstain pending na n/a nan null ? -"))
         return STATUS_OK;
     (void)advice_refuse(work->blame, &cell, STATUS_BAD_VALUE,
                         "may be a class that the hypotheses lack; if the answer is not known, add ");
@@ -126,7 +133,7 @@ static enum status jury_take_truth(const struct row_work *work, struct predictio
         prediction->truth = prediction->vote;
         column = row->layout.places[COLUMN_VOTE];
     }
-    return work->reading->wants_scores && prediction->truth == PLAIN_NO_VOTE ? jury_check_unanswered(work, column)
+    return work->reading->wants_scores && prediction->truth == PLAIN_NO_VOTE ? row_check_unanswered(work, column)
                                                                              : STATUS_OK;
 }
 
@@ -134,24 +141,24 @@ static enum status jury_put_checked(struct row_work *work, struct jury_names *na
                                     struct upload *upload) {
     const struct evidence_row *row = work->row;
     struct prediction *prediction = &vote->prediction;
-    const uint32_t column =
-        row->layout
-            .places[row->layout.places[COLUMN_TRUTH] != LAYOUT_NONE && row->record->form == NULL ? COLUMN_TRUTH
-                                                                                                 : COLUMN_VOTE];
+    const uint32_t column = row_answer_column(row);
     TRY(jury_take_names(work, names, prediction));
     /* A sample marks some subjects with an apostrophe, which other tools keep. */
     struct slice bare = prediction->subject;
-    if (dictionary_find(work->reading->checked, bare) == NULL) {
-        if (!scan_prefix(&bare, "'") || dictionary_find(work->reading->checked, bare) == NULL) {
-            work->reading->unchecked += column != LAYOUT_NONE && row->record->values[column].bytes > 0;
-            return STATUS_OK;
-        }
-        prediction->subject = bare;
+    const bool is_wanted = dictionary_find(work->reading->checked, bare) != NULL ||
+                           (scan_prefix(&bare, "'") && dictionary_find(work->reading->checked, bare) != NULL);
+    if (row->layout.has_rivals) proposal_hear_rivals(row, work->reading, bare);
+    if (!is_wanted) {
+        work->reading->unchecked += column != LAYOUT_NONE && row->record->values[column].bytes > 0;
+        return STATUS_OK;
     }
+    prediction->subject = bare;
     if (column == LAYOUT_NONE || (row->roles[column] != COLUMN_TRUTH && row->spreads > 1))
         return blame_line(work->blame, prediction->line, STATUS_MISSING,
                           "no one column has the answers; name it with --column truth=NAME");
-    if (row_read_label(work, column, &prediction->truth) != STATUS_OK) prediction->truth = PLAIN_NO_VOTE;
+    const enum status status = row_read_label(work, column, &prediction->truth);
+    if (row->layout.is_exact) TRY(status);
+    if (status != STATUS_OK) prediction->truth = PLAIN_NO_VOTE;
     prediction->written_truth = scan_trim(row->record->values[column]);
     layouts_note_vote(row, work->reading, prediction);
     (void)names_add(&work->reading->checked_column, row->record->columns[column].name);
@@ -192,7 +199,8 @@ enum status row_put_prediction(struct row_work *work, struct upload *upload) {
     TRY(jury_take_names(work, &names, prediction));
     /* Label Studio exports the tasks that nobody has seen too. */
     prediction->is_pending |= work->abstains && prediction->judge.bytes == 0 && work->row->has[COLUMN_SOURCE] &&
-                              exports_is_of_studio(work->row->record);
+                              exports_is_of_studio(work->row->record) && guide_release(reading->guide) != RELEASE_0_7;
+    if (work->row->layout.has_rivals) proposal_hear_rivals(work->row, reading, prediction->subject);
     TRY(jury_take_truth(work, prediction));
     if (!prediction->is_pending) TRY(jury_check_repeat(work, &names, prediction));
     if (!prediction->is_pending) row_note_sample(work, prediction);

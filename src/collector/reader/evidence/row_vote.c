@@ -11,8 +11,7 @@
 #include "text/scan.h"
 #include "text/words.h"
 
-/* As it is written. Empty for LAYOUT_NONE. */
-static struct cell row_cell_at(const struct row_work *work, uint32_t column) {
+struct cell row_cell_at(const struct row_work *work, uint32_t column) {
     const struct named_row *record = work->row->record;
     if (column == LAYOUT_NONE) return (struct cell){.value = slice_of_text("")};
     return (struct cell){record->columns[column], work->row->roles[column], record->line,
@@ -34,86 +33,12 @@ void row_abstain(struct row_work *work, struct slice cause) {
     meaning_omit(&work->meaning, row_meanings(work), OMISSION_SILENT, cause);
 }
 
-/* Labels. */
-
-/* What 1, true and a fraction are for. A question has a first hypothesis by the API, but "yes" answers only one that is plainly put. */
-static uint32_t row_affirmed(const struct row_work *work, uint32_t column) {
-    const struct evidence_row *row = work->row;
-    if (row->layout.classes[column] != PLAIN_NO_VOTE || work->reading->topic != NULL)
-        return row->layout.classes[column];
-    bool is_a_tell =
-        row->is_given[column] || row->layout.is_outspoken || row->layout.count == 0 || row->record->form != NULL;
-    return is_a_tell && vote_is_even(row->terms.hypotheses) &&
-                   !words_are(row->record->values[column], "yes|no|y|n|t|f|on|off")
-               ? 0
-               : PLAIN_NO_VOTE;
-}
-
-static enum status row_refuse_side(const struct row_work *work, uint32_t column) {
-    const struct evidence_row *row = work->row;
-    struct cell cell = row_cell_at(work, column);
-    if (row->layout.count != 2)
-        return row_refuse_at(work, column, STATUS_BAD_VALUE,
-                             "is one number for more than two hypotheses; give a label, or a column for each");
-    /* Only a heading that says nothing leaves it to the hypotheses: a "risk" is not that of passing. */
-    const struct survey_column *surveyed = row->surveyed[column];
-    uint32_t meant = vote_named_in(row->terms.hypotheses, surveyed->name);
-    bool is_for_all = meant == PLAIN_NO_VOTE && (row->spreads > 1 || row->has[COLUMN_TRUTH]);
-    bool is_neutral = row->spreads > 1 || heading_model_of(surveyed->name).bytes == 0 ||
-                      row_knows(NULL, surveyed->name) ||
-                      (surveyed->kind >= HEADING_LABEL && surveyed->kind <= HEADING_TRUTH);
-    for (uint32_t h = 0; h < 2 && meant == PLAIN_NO_VOTE && is_neutral; h++)
-        if (vote_is_affirmative(row->terms.hypotheses, h)) meant = h;
-    (void)advice_refuse(work->blame, &cell, STATUS_CONFLICT,
-                        "could be for either hypothesis; say which one 1 and true stand for, with ");
-    advice_map(work->blame, is_for_all && is_neutral ? (struct column){0} : cell.column, slice_of_text("1"),
-               meant != PLAIN_NO_VOTE ? (const char *)row->layout.names[meant].data : "CLASS");
-    advice_add(work->blame, " (%.60s or %.60s)", (const char *)row->layout.names[0].data,
-               (const char *)row->layout.names[1].data);
-    return STATUS_CONFLICT;
-}
-
-/* Where -1 is a vote, 0 may as well be a tie as "false". */
-static bool row_is_unclear_zero(const struct guide *guide, const struct cell *cell) {
-    struct slice minus = slice_of_text("-1"), zero = slice_of_text("0");
-    struct slice meant = guide_map(guide, cell->column, minus);
-    return meant.data != minus.data && scan_is(cell->value, "0") && !meaning_abstains(meant) &&
-           guide_map(guide, cell->column, zero).data == zero.data;
-}
-
-/* A name of a hypothesis is a vote, even "unknown". So is "failed" if failing is one of them. */
-enum status row_read_label(const struct row_work *work, uint32_t column, uint32_t *ret_class) {
-    const struct vote_layout *layout = &work->row->layout;
-    const json_t *hypotheses = work->row->terms.hypotheses;
-    const struct guide *guide = work->reading->guide;
-    struct cell cell = row_cell_at(work, column);
-    cell.value = vote_map(guide, cell.column, cell.value);
-    for (*ret_class = 0; *ret_class < layout->count; ++*ret_class)
-        if (slice_equal(cell.value, layout->names[*ret_class])) return STATUS_OK;
-    *ret_class = PLAIN_NO_VOTE;
-    if (cell.value.bytes == 0) return STATUS_OK;
-    if (row_is_unclear_zero(guide, &cell))
-        return advice_remedy(work->blame, &cell,
-                             advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "may be a tie, since -1 is a vote"),
-                             "skip|a hypothesis");
-    const uint32_t affirmed = row_affirmed(work, column);
-    *ret_class = affirmed < 2 && cell.value.bytes == 1 && (cell.value.data[0] | 1) == '1'
-                     ? layout->digits[affirmed][cell.value.data[0] - '0']
-                     : vote_find(hypotheses, cell.value, affirmed);
-    if (layout->pinned != NULL && layouts_lists(json_object_get(layout->pinned, "abstain"), cell.value)) {
-        *ret_class = PLAIN_NO_VOTE;
-        return STATUS_OK;
-    }
-    struct slice rest = guide_map_rest(guide, cell.column);
-    if (*ret_class == PLAIN_NO_VOTE && rest.bytes > 0 && !meaning_abstains(cell.value))
-        *ret_class = vote_find(hypotheses, cell.value = rest, affirmed);
-    if (*ret_class != PLAIN_NO_VOTE || vote_abstains(hypotheses, cell.value)) return STATUS_OK;
-    if (layout->count == 2 && vote_find(hypotheses, cell.value, 0) != PLAIN_NO_VOTE)
-        return row_refuse_side(work, column);
-    return vote_refuse(hypotheses, &cell, work->blame);
-}
-
 /* Numbers. */
+
+/* A pinned layout would refuse --scores. */
+static const char *row_scale_option(const struct row_work *work) {
+    return work->row->layout.pinned != NULL ? "the layout's \"scale\": " : "--scores ";
+}
 
 /* Percentages become probabilities. The user may have given a word a number. */
 static bool row_parse_score(const struct row_work *work, uint32_t column, struct slice text, double *ret_score) {
@@ -140,12 +65,12 @@ static enum status row_read_share(const struct row_work *work, uint32_t column, 
         if (*ret_share > 0) return STATUS_OK;
         return advice_remedy(work->blame, &cell,
                              advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "is not a probability"),
-                             "skip|a probability");
+                             "abstain|a probability");
     }
     if (scale >= SCALE_LOGARITHMS) *ret_share = scale == SCALE_LOGITS ? 1 / (1 + exp(-*ret_share)) : exp(*ret_share);
     if (*ret_share >= 0 && *ret_share <= 1) return STATUS_OK;
-    (void)advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "is not a probability; say what it is with --scores ");
-    advice_add(work->blame, "%s",
+    (void)advice_refuse(work->blame, &cell, STATUS_BAD_VALUE, "is not a probability; say what it is with ");
+    advice_add(work->blame, "%s%s", row_scale_option(work),
                work->row->surveyed[column]->negatives > 0 ? "logits (or logarithms)" : "percentages (or logits)");
     return advice_remedy(work->blame, &cell, STATUS_BAD_VALUE, NULL);
 }
@@ -198,7 +123,8 @@ static enum status row_check_scores(const struct row_work *work, bool is_loglik,
     if (are_logarithms ? most > 0 && !is_loglik && !layout->is_shifted : least < 0)
         return blame_line(
             work->blame, line, STATUS_BAD_VALUE,
-            "the file has scores above and below 0, which are neither probabilities nor their logarithms; if they are logits, add --scores logits");
+            "the file has scores above and below 0, which are neither probabilities nor their logarithms; if they are logits, add %slogits",
+            row_scale_option(work));
     if (!are_logarithms && layout->scale == SCALE_COUNTS) {
         for (uint32_t h = 0; h < layout->count; h++)
             vote->scores[h] = sum > 0 ? vote->scores[h] / sum : 1.0 / layout->count;
@@ -207,8 +133,10 @@ static enum status row_check_scores(const struct row_work *work, bool is_loglik,
     if (!are_logarithms && fabs(sum - 1) > (layout->count < 16 ? 0.011 + 0.005 * layout->count : 0.09))
         return blame_line(
             work->blame, line, STATUS_BAD_VALUE,
-            "the probabilities add up to %.4g, not 1; perhaps a class is not among the hypotheses; for logits, add --scores logits; for a judge in each column, --column vote=NAME",
-            sum);
+            "the probabilities add up to %.4g, not 1; perhaps a class is not among the hypotheses; for logits, add %slogits%s",
+            sum, row_scale_option(work),
+            layout->pinned != NULL ? ", or likewise percentages"
+                                   : "; for a judge in each column, --column vote=NAME");
     for (uint32_t h = 0; h < layout->count && !are_logarithms && most > 1; h++) vote->scores[h] /= most;
     row_pick(vote, layout->count, are_logarithms ? PREDICTION_LOGARITHMS : PREDICTION_PROBABILITIES);
     return STATUS_OK;
@@ -381,6 +309,7 @@ bool row_has_share(const struct row_work *work, uint32_t column) {
         return row_affirmed(work, column) != PLAIN_NO_VOTE;
     }
     struct slice meant = vote_map(work->reading->guide, cell.column, cell.value);
+    if (!has_fractions && row->layout.is_exact && meant.data == cell.value.data) return false;
     return score_read(meant, row->has_decimal_comma, &share) &&
            ((share > 0 && share < 1) || (has_fractions && row->layout.scale > SCALE_PROBABILITIES)) &&
            vote_find_name(row->terms.hypotheses, meant) == PLAIN_NO_VOTE;
@@ -404,7 +333,8 @@ static enum status row_take_abstention(struct row_work *work, uint32_t column) {
         guide_map_rest(work->reading->guide, cell.column).bytes > 0)
         return STATUS_OK;
     layouts_note_abstention(work->reading, meant);
-    if (pinned == NULL || layouts_lists(json_object_get(pinned, "abstain"), meant)) return STATUS_OK;
+    if (pinned == NULL || work->row->layout.is_exact || layouts_lists(json_object_get(pinned, "abstain"), meant))
+        return STATUS_OK;
     return advice_refuse(work->blame, &cell, STATUS_BAD_VALUE,
                          "is unknown to --layout; add it there to \"classes\" or to \"abstain\"");
 }

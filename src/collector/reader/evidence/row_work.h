@@ -77,9 +77,15 @@ enum status row_read_vote(struct row_work *work, struct row_vote *vote) MUST_USE
 uint32_t row_label_column(const struct row_work *work);
 /* Whether it has a probability in place of a label. */
 bool row_has_share(const struct row_work *work, uint32_t column);
-/* PLAIN_NO_VOTE for an abstention. */
-enum status row_read_label(const struct row_work *work, uint32_t column, uint32_t *ret_class) MUST_USE;
 void row_abstain(struct row_work *work, struct slice cause);
+/* As it is written. Empty for LAYOUT_NONE. */
+struct cell row_cell_at(const struct row_work *work, uint32_t column);
+
+/* row_label.c. PLAIN_NO_VOTE for an abstention. */
+enum status row_read_label(const struct row_work *work, uint32_t column, uint32_t *ret_class) MUST_USE;
+uint32_t row_affirmed(const struct row_work *work, uint32_t column);
+/* Refuses a digit or number that could be for either class. */
+enum status row_refuse_side(const struct row_work *work, uint32_t column);
 
 /* row_doubts.c: a status or an error, before the vote is read; and the watched columns, against the vote as it is written. */
 enum status row_take_failure(struct row_work *work, uint32_t column) MUST_USE;
@@ -89,6 +95,8 @@ enum status row_check_watched(const struct row_work *work, uint32_t vote) MUST_U
 enum status row_set_amounts(struct row_work *work) MUST_USE;
 /* row_jury.c: that as a jury's. STATUS_DUPLICATE for a repeated row. */
 enum status row_put_prediction(struct row_work *work, struct upload *upload) MUST_USE;
+/* For a known answer that is no class: refuses a word that may be one. */
+enum status row_check_unanswered(const struct row_work *work, uint32_t column) MUST_USE;
 /* For the short path: the prediction without its names. False if there is anything to note or refuse. */
 bool row_read_plain(struct row_work *work, struct row_vote *ret_vote);
 

@@ -69,9 +69,9 @@ static bool short_has_plain_names(struct short_desk *desk, bool is_ascii) {
     const struct guide *guide = desk->reading.guide;
     const uint32_t *places = desk->row.layout.places;
     const struct slice subject = record->values[places[COLUMN_SUBJECT]];
-    if (guide != NULL && guide->maps.count + guide->choices.count > 0 &&
+    if (guide != NULL && guide->maps.count + guide->choices.count + desk->row.layout.choices.count > 0 &&
         (short_is_mapped(desk, places[COLUMN_SUBJECT]) || short_is_mapped(desk, places[COLUMN_SOURCE]) ||
-         !guide_chooses(guide, record->columns, record->values, record->count)))
+         !row_is_chosen(&desk->row, guide)))
         return false;
     if (is_ascii) return subject.bytes > 0 && subject.bytes <= SUBJECT_BYTES_MAX;
     return field_text_valid(subject, SUBJECT_BYTES_MAX) &&
@@ -300,8 +300,20 @@ static bool short_fits(const struct evidence_row *row, const struct upload_readi
     return reading->short_path != NULL && reading->wants_scores && row_is_compared(reading) &&
            reading->subject == NULL && reading->marking == MARKING_GREEN && row->record->form == NULL &&
            !row->has[COLUMN_QUESTION] && !row->has[COLUMN_VALUE] && !row->has[COLUMN_EXPIRY] &&
+           !(layouts_list_labels(reading->layouts) && (row->has[COLUMN_VOTE] || row->has[COLUMN_TRUTH])) &&
            !row->layout.has_rivals && places[COLUMN_SUBJECT] != LAYOUT_NONE &&
            (!row->has[COLUMN_SOURCE] || (places[COLUMN_SOURCE] != LAYOUT_NONE && row->spreads <= 1));
+}
+
+/* Whether each class's name is a label for it, whatever else a pinned layout lists. */
+static bool short_has_plain_labels(const struct evidence_row *row) {
+    for (uint32_t i = 0; i < row->record->count; i++)
+        for (uint32_t h = 0; h < row->layout.count && row->layout.labels[i] != NULL && row->roles[i] == COLUMN_VOTE;
+             h++)
+            if (!json_equal(label_list_find(row->layout.labels[i], row->layout.names[h]),
+                            json_array_get(row->terms.hypotheses, h)))
+                return false;
+    return true;
 }
 
 struct short_path *short_path_open(struct evidence_row *row, struct upload_reading *reading, struct sheet *sheet) {
@@ -317,7 +329,8 @@ struct short_path *short_path_open(struct evidence_row *row, struct upload_readi
     path->has_bare_labels = (row->spreads > 0 || layout->places[COLUMN_VOTE] != LAYOUT_NONE) &&
                             !row->has[COLUMN_LLR] && !row->has[COLUMN_LOGLIK] && !row->has[COLUMN_PROBABILITY] &&
                             !layout->has_meanings && !layout->has_watched && row->rates.classes == 0 &&
-                            (reading->guide == NULL || reading->guide->maps.count == 0);
+                            (reading->guide == NULL || reading->guide->maps.count == 0) &&
+                            short_has_plain_labels(row);
     for (uint32_t i = 0; i < row->record->count && row->spreads > 0; i++) {
         if (!row->is_spread[i]) continue;
         if (!row->has[COLUMN_SOURCE] && (row_judge(row, i).bytes > 0 || row->spreads > 1))
@@ -330,7 +343,7 @@ struct short_path *short_path_open(struct evidence_row *row, struct upload_readi
     /* A remark is only searched for markings, unless it chooses rows or shows their order. */
     const bool are_compared =
         (reading->guide != NULL && reading->guide->choices.count + reading->guide->maps.count > 0) ||
-        row->surveyed[layout->places[COLUMN_SUBJECT]]->kind == HEADING_INDEX;
+        layout->choices.count > 0 || row->surveyed[layout->places[COLUMN_SUBJECT]]->kind == HEADING_INDEX;
     for (uint32_t i = 0; i < row->record->count; i++)
         sheet->is_unread[i] = row->roles[i] <= COLUMN_IGNORE && !layout->is_watched[i] && !are_compared;
     if (path->each == 0) path->spreads[path->each++] = LAYOUT_NONE;

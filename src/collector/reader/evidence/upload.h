@@ -12,6 +12,7 @@
 #include "reader/evidence/short_path.h"
 #include "reader/guess/precedent.h"
 #include "reader/report.h"
+#include "reader/table/records.h"
 
 struct upload_line {
     size_t end;    /* of the line in `text`, newline included */
@@ -70,11 +71,15 @@ struct upload_reading {
     bool lacks_header;       /* each line stands alone */
     /* With `wants_answers`, or NULL: only these subjects' rows are read, and their answer need not be a class. */
     const struct dictionary *checked;
+    /* With `wants_answers`, or NULL: writes each member's vote on a subject, or a negative number, and returns how many members there
+     * are, at most MEMBERS_MAX. 0: the votes are not known. */
+    uint32_t (*votes_on)(void *context, struct slice subject, int8_t *ret_votes);
     bool may_round;      /* the member is asked to round log-likelihoods that are too fine */
     const char *certain; /* the probability that an all-or-nothing vote is right */
     const struct guide *guide;
     struct layouts *layouts; /* with a jury: gives or gets the layout (reader/layout/layouts.h); may be NULL */
     const char *name;        /* of the file, for those */
+    const char *sheet;       /* NULL unless it is a workbook: the sheet that a layout has named, or empty */
     const struct precedent *precedent; /* of the model's known cases; may be NULL */
     struct precedent *ret_precedent;   /* gets this file's; may be NULL */
     enum marking widest;               /* the strictest marking that is shared */
@@ -90,11 +95,13 @@ struct upload_reading {
     uint32_t classes[HYPOTHESES_MAX];                  /* votes for each of `hypotheses` */
     const json_t *hypotheses;                          /* borrowed; NULL unless all rows are about the same */
     char samples[UPLOAD_SAMPLES][UPLOAD_SAMPLE_BYTES]; /* how the first votes were understood */
-    const char *name_of_one; /* "yes" or "pass", if labels of 1 were read as that; else NULL */
-    uint64_t rules_met;      /* with `shares_guide`, a bit for each of the guide's columns that is here */
-    uint32_t votes;          /* without a doubt */
-    uint32_t readings;       /* those of the sides that are numbers */
-    uint32_t merged;         /* repeated votes */
+    const char *name_of_one;          /* "yes" or "pass", if labels of 1 were read as that; else NULL */
+    uint64_t rules_met;               /* with `shares_guide`, a bit for each of the guide's columns that is here */
+    uint64_t choices_met;             /* the same for its choices of rows */
+    uint32_t unanswered[WORK_STATES]; /* rows of a file of answers that a tool says are none */
+    uint32_t votes;                   /* without a doubt */
+    uint32_t readings;                /* those of the sides that are numbers */
+    uint32_t merged;                  /* repeated votes */
     uint32_t rounded;
     uint32_t unchecked;          /* answers to other subjects than the `checked` */
     struct names checked_column; /* that has the answers */
@@ -104,6 +111,11 @@ struct upload_reading {
     struct evidence_file *memory; /* of earlier texts */
     enum marking marking;         /* of the whole file */
 };
+
+/* While classes are guessed, every file is looked at as if it held answers. */
+static inline bool upload_takes_answers(const struct upload_reading *reading) {
+    return reading->wants_answers && reading->predict != NULL;
+}
 
 /* Both readers take a whole file in UTF-8 and may modify it. On failure `blame` says where and why, and the status is
  * STATUS_BAD_VALUE, STATUS_BAD_TYPE, or one from tokens_next or sheet_next. Always call upload_free.

@@ -199,7 +199,7 @@ enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, struc
     if (scan_is(vote_whole(cell->value), "-1"))
         return advice_refuse(
             ret_blame, cell, STATUS_BAD_VALUE,
-            "may be an abstention or a class; if it abstains, add --map=-1=skip; if it is a class, it must be among the --hypotheses, as in 1,-1");
+            "may be an abstention or a class; if it abstains, add --map=-1=abstain; if it is a class, it must be among the --hypotheses, as in 1,-1");
     struct names classes = {""};
     for (uint32_t h = 0; h < json_array_size(hypotheses); h++)
         (void)names_add(&classes, vote_hypothesis(hypotheses, h));
@@ -211,7 +211,7 @@ enum status vote_refuse(const json_t *hypotheses, const struct cell *cell, struc
         advice_add(ret_blame, "if these are logits, add --scores logits; or ");
     advice_add(ret_blame, "say what it means with ");
     advice_map(ret_blame, cell->column, cell->value, vote_advised(hypotheses, cell->value));
-    advice_add(ret_blame, " (or skip)");
+    advice_add(ret_blame, " (or abstain)");
     /* Without its label, a confidence would pass for the probability of one class. */
     return cell->role == COLUMN_VOTE ? STATUS_BAD_VALUE : advice_remedy(ret_blame, cell, STATUS_BAD_VALUE, NULL);
 }

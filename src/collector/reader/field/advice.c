@@ -12,25 +12,21 @@
 
 enum { ADVICE_WORD_BYTES = 3 * NAMES_ONE_BYTES };
 
-static void advice_clean(char *text) {
-    for (; *text != '\0'; text++)
-        if (*text < ' ' || *text > '~') *text = '?';
-}
-
 void advice_add(struct blame *blame, const char *format, ...) {
     va_list arguments;
     size_t used = strlen(blame->text);
     va_start(arguments, format);
     (void)vsnprintf(blame->text + used, sizeof blame->text - used, format, arguments);
     va_end(arguments);
-    advice_clean(blame->text);
+    blame_clean(blame->text);
 }
 
 /* Whether it survives a message and a pair of single quotes. */
 static bool advice_can_quote(struct slice text) {
-    for (size_t i = 0; i < text.bytes; i++)
-        if (text.data[i] < ' ' || text.data[i] > '~' || text.data[i] == '\'') return false;
-    return text.bytes > 0 && text.bytes <= NAMES_ONE_BYTES;
+    char shown[NAMES_ONE_BYTES + 1] = "";
+    if (text.bytes == 0 || text.bytes > NAMES_ONE_BYTES || scan_has(text, "'")) return false;
+    blame_clean(memcpy(shown, text.data, text.bytes));
+    return slice_equal(slice_of_text(shown), text);
 }
 
 static void advice_name(struct column column, char ret_name[NAMES_ONE_BYTES + 1]) {
@@ -95,7 +91,7 @@ enum status advice_refuse(struct blame *ret_blame, const struct cell *cell, enum
     else
         (void)snprintf(ret_blame->path, sizeof ret_blame->path, "%.*s",
                        (int)num_min_size(name.bytes, NAMES_ONE_BYTES), (const char *)name.data);
-    advice_clean(ret_blame->path);
+    blame_clean(ret_blame->path);
     return status;
 }
 

@@ -40,9 +40,11 @@ bool guide_add_map(struct guide *guide, const char *text) {
     return guide_add(&guide->maps, text, strrchr(text, '='), COLUMN_REMARK);
 }
 
-bool guide_add_choice(struct guide *guide, const char *text) {
-    return guide_add(&guide->choices, text, strchr(text, '='), COLUMN_REMARK);
+bool choices_add(struct guide_rules *choices, const char *text) {
+    return guide_add(choices, text, strchr(text, '='), COLUMN_REMARK);
 }
+
+bool guide_add_choice(struct guide *guide, const char *text) { return choices_add(&guide->choices, text); }
 
 /* Looking up. */
 
@@ -137,15 +139,14 @@ static uint32_t guide_find_column(const struct column *columns, uint32_t count, 
     return at;
 }
 
-bool guide_chooses(const struct guide *guide, const struct column *columns, const struct slice *values,
+bool choices_admit(const struct guide_rules *choices, const struct column *columns, const struct slice *values,
                    uint32_t count) {
-    for (uint32_t i = 0; guide != NULL && i < guide->choices.count; i++) {
-        const struct guide_pair *choices = guide->choices.list;
-        uint32_t at = guide_find_column(columns, count, choices[i].left);
+    for (uint32_t i = 0; i < choices->count; i++) {
+        const struct guide_pair *rules = choices->list;
+        uint32_t at = guide_find_column(columns, count, rules[i].left);
         bool is_chosen = false;
-        for (uint32_t k = 0; at < count && k < guide->choices.count; k++)
-            is_chosen |=
-                column_is(columns[at], choices[k].left) && guide_same(scan_trim(values[at]), choices[k].right);
+        for (uint32_t k = 0; at < count && k < choices->count; k++)
+            is_chosen |= column_is(columns[at], rules[k].left) && guide_same(scan_trim(values[at]), rules[k].right);
         if (!is_chosen) return false;
     }
     return true;

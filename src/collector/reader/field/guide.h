@@ -75,6 +75,9 @@ enum score_scale {
 /* From SCALE_PROBABILITIES on, and then NULL. */
 extern const char *const score_scale_names[];
 
+/* Whose guesses are made. A stored sample is bound to the votes as the release that drew it has read them. */
+enum reading_release { RELEASE_LATEST, RELEASE_0_8, RELEASE_0_7, RELEASES_COUNT };
+
 /* Texts are borrowed. */
 struct guide {
     struct guide_rules columns; /* ROLE=NAME|NUMBER|PATH */
@@ -84,12 +87,14 @@ struct guide {
     enum score_scale scale;
     const char *base_rates; /* CLASS=SHARE,...; may be NULL */
     bool keeps_digits;      /* classes that have no other names are 0 and 1, and a lone probability is that of 1 */
+    enum reading_release release;
 };
 
 /* Each adds a rule as it is typed; false if it is malformed or one too many. */
 bool guide_add_column(struct guide *guide, const char *text);
 bool guide_add_map(struct guide *guide, const char *text);
 bool guide_add_choice(struct guide *guide, const char *text);
+bool choices_add(struct guide_rules *choices, const char *text);
 
 /* A column is known by its name and its number, from 1. A field in JSON has its path as name, and number 0. */
 struct column {
@@ -114,14 +119,22 @@ struct slice guide_map_rest(const struct guide *guide, struct column column);
 /* The word for a remark: by the whole text, by "*WORDS*" that it contains, or by "COLUMN:*". Empty if there is none. */
 struct slice guide_map_remark(const struct guide *guide, struct column column, struct slice remark);
 /* Whether a row with these fields is among the chosen ones. Of several values for one column, any will do. */
-bool guide_chooses(const struct guide *guide, const struct column *columns, const struct slice *values,
+bool choices_admit(const struct guide_rules *choices, const struct column *columns, const struct slice *values,
                    uint32_t count);
+static inline bool guide_chooses(const struct guide *guide, const struct column *columns, const struct slice *values,
+                                 uint32_t count) {
+    return guide == NULL || choices_admit(&guide->choices, columns, values, count);
+}
 /* Refuses a rule that names none of the columns. */
 enum status guide_check(const struct guide *guide, const struct column *columns, uint32_t count,
                         struct blame *ret_blame) MUST_USE;
 
 static inline bool guide_has_columns(const struct guide *guide) {
     return guide != NULL && guide->columns.count + guide->choices.count > 0;
+}
+
+static inline enum reading_release guide_release(const struct guide *guide) {
+    return guide != NULL ? guide->release : RELEASE_LATEST;
 }
 
 static inline bool guide_has_base_rates(const struct guide *guide) {

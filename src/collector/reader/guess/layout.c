@@ -11,6 +11,7 @@ enum status layout_refuse(const struct evidence_row *row, uint32_t column, const
                           struct blame *ret_blame) {
     struct cell cell = {.column = row->record->columns[column]};
     struct names name = {""};
+    label_list_doubt(&row->memory->labels, cell.column);
     (void)names_add(&name, cell.column.name);
     (void)blame_line(ret_blame, row->record->line, STATUS_CONFLICT, "the column \"%s\" %s ", name.text, why);
     advice_column(ret_blame, role, cell.column);
@@ -163,7 +164,7 @@ static uint32_t layout_affirmed(const struct evidence_row *row, const struct gui
     bool names_other = i == row->layout.nameless && row->surveyed[i]->fractions > 0 &&
                        ((heading.is_marked && heading.word.bytes > 0) || scan_is(name, "0"));
     if (told == PLAIN_NO_VOTE && usual != PLAIN_NO_VOTE && row->surveyed[i]->fractions > 0 &&
-        words_are(name, "label 0|class 0"))
+        words_are(name, "label 0|class 0") && guide_release(guide) != RELEASE_0_7)
         return 1 - usual;
     bool is_custom = guide != NULL && guide->keeps_digits && usual == 1 && scan_is(row->layout.names[1], "1");
     bool is_doubtful = names_other || (!has_votes && usual == 1 && !is_custom && words_are(name, "probability")) ||
@@ -240,6 +241,7 @@ enum status layout_propose(struct evidence_row *row, const struct upload_reading
     TRY(row_begin_layout(row, ret_blame));
     bool is_guessed = row->terms.kind == EVIDENCE_VOTES && row->record->form == NULL &&
                       !guide_assigns(reading->guide, COLUMN_VALUE);
+    if (is_guessed && reading->topic != NULL) TRY(exports_review(row, reading, ret_blame));
     if (is_guessed) TRY(layout_review_roles(row, reading, ret_blame));
     bool has_value = row->has[COLUMN_VALUE];
     if (is_guessed && !has_value) TRY(layout_find_all(row, reading, ret_blame));
@@ -255,4 +257,18 @@ enum status layout_propose(struct evidence_row *row, const struct upload_reading
     if (is_guessed) TRY(layout_check(row, reading, ret_blame));
     if (reading->ret_precedent != NULL) precedent_set(row, reading->ret_precedent);
     return STATUS_OK;
+}
+
+bool layout_draft(struct evidence_row *row, const struct upload_reading *reading) {
+    struct vote_layout *layout = &row->layout;
+    struct blame unused;
+    if (layout->count == 0 || layout->count > HYPOTHESES_MAX) {
+        if (row_begin_layout(row, &unused) != STATUS_OK) return false;
+    }
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (row->roles[i] == COLUMN_LOGLIK && layout->leaders[i] >= row->record->count) layout->leaders[i] = i;
+    layout_find_meanings(row, reading);
+    layout_find_owners(row, reading);
+    layout->scale = reading->guide->scale != SCALE_UNKNOWN ? reading->guide->scale : layout_scale_of(row);
+    return true;
 }

@@ -6,11 +6,15 @@
 #ifndef READER_LAYOUT_H
 #define READER_LAYOUT_H
 
+#include "reader/guess/exports.h"
 #include "reader/guess/survey.h"
 
 /* Completes the roles that names have given (row_find_roles), and fills `row->layout`. STATUS_CONFLICT, STATUS_MISSING. */
 enum status layout_propose(struct evidence_row *row, const struct upload_reading *reading,
                            struct blame *ret_blame) MUST_USE;
+
+/* After a refusal of that: completes the layout as far as it has come, so that it can be written down. False if it can't. */
+bool layout_draft(struct evidence_row *row, const struct upload_reading *reading);
 
 /* For a layout without votes: STATUS_BAD_VALUE if several columns of numbers need only be named, with the options for that. */
 enum status layout_check_unnamed(const struct evidence_row *row, struct blame *ret_blame) MUST_USE;
@@ -29,11 +33,6 @@ enum status layout_check(struct evidence_row *row, const struct upload_reading *
 
 /* Whether its scores are probabilities, whatever they are said to be. */
 bool layout_has_probabilities(const struct evidence_row *row);
-
-/* exports.c: the roles that a labelling tool's header gives, before any other name does. */
-void exports_give_roles(struct evidence_row *row);
-/* Whether it is a row of Label Studio's CSV or JSON-MIN. */
-bool exports_is_of_studio(const struct named_row *record);
 
 /* precedent.c. A precedent, which may be NULL, completes the survey, gives roles before the labels are found, and then gives the
  * numbers their classes and scale. */

@@ -69,11 +69,13 @@ static bool labels_have_scores(const struct evidence_row *row) {
 }
 
 /* Whether a heading names a class. "label_1" does not, beside a "label_2" that can't: those are two judges. */
-static bool labels_name_class(const struct evidence_row *row, struct slice name) {
+static bool labels_name_class(const struct labels_work *labels, struct slice name) {
+    const struct evidence_row *row = labels->row;
     const struct slice stem = scan_before(name, SCAN_DIGITS);
     if (name.bytes < 2 || scan_only(name, SCAN_DIGITS) ||
         vote_find_class(row->terms.hypotheses, NULL, name) == PLAIN_NO_VOTE)
         return false;
+    if (guide_release(labels->reading->guide) == RELEASE_0_7) return true;
     for (uint32_t i = 0; i < row->record->count && stem.bytes < name.bytes; i++) {
         const struct survey_column *other = row->surveyed[i];
         if (other->name.bytes > stem.bytes && slice_equal(scan_before(other->name, SCAN_DIGITS), stem) &&
@@ -93,7 +95,7 @@ static void labels_look(struct labels_work *labels) {
             layout_is_open(row, i) ? survey_spelling_of(column, row->terms.hypotheses) : SPELLED_OTHERWISE;
         if (spelling == SPELLED_IN_WORDS && (kind == HEADING_SCORE || kind == HEADING_FLAG)) kind = HEADING_OTHER;
         /* A column "spam" of 0 and 1 is like one called "label". */
-        if (kind == HEADING_OTHER && spelling != SPELLED_IN_WORDS && labels_name_class(row, column->name))
+        if (kind == HEADING_OTHER && spelling != SPELLED_IN_WORDS && labels_name_class(labels, column->name))
             kind = HEADING_LABEL;
         /* What has lost another role votes only in words. */
         bool is_aside = row->layout.is_aside[i] || (layout_is_open(row, i) && column->role != COLUMN_REMARK &&

@@ -113,14 +113,16 @@ static bool row_take_given(struct evidence_row *row, const struct guide *guide, 
     return is_given || record->roles[i] != COLUMN_REMARK;
 }
 
-enum status row_find_roles(struct evidence_row *row, const struct guide *guide, enum row_kind kind, bool is_topic,
+enum status row_find_roles(struct evidence_row *row, const struct upload_reading *reading, enum row_kind kind,
                            struct blame *ret_blame) {
+    const struct guide *guide = reading->guide;
+    const bool is_topic = reading->topic != NULL;
     const struct named_row *record = row->record;
     bool *is_given = row->is_given;
     memset(row->has, 0, sizeof row->has);
     row->spreads = 0;
     for (uint32_t i = 0; i < record->count; i++) is_given[i] = row_take_given(row, guide, i);
-    if (is_topic && kind == EVIDENCE_VOTES) exports_give_roles(row);
+    if (is_topic && kind == EVIDENCE_VOTES) exports_give_roles(row, reading);
     /* A message without the chosen field has no other in its place. */
     row->has[COLUMN_VALUE] |= guide_assigns(guide, COLUMN_VALUE);
     for (size_t entry = 0; entry < ROW_NAMES; entry++)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "reader/evidence/vote.h"
+#include "reader/guess/layout.h"
 #include "reader/guess/proposal_work.h"
 #include "text/array.h"
 #include "text/scan.h"
@@ -102,6 +103,67 @@ static void proposal_warn_of_flaw(const struct evidence_row *row, const struct u
             advice.text));
 }
 
+/* Few words that come again and again. Where the user has named the classes, they must be those. */
+static bool proposal_could_hold_votes(const struct evidence_row *row, const struct upload_reading *reading,
+                                      uint32_t i) {
+    const struct survey_column *column = row->surveyed[i];
+    if (!layout_is_open(row, i) || column->kind > HEADING_LABEL || column->fractions > 0 || column->words.count < 2)
+        return false;
+    return reading->layouts->proposal->doubts_classes
+               ? column->words.count <= HYPOTHESES_MAX && 2 * column->words.count <= column->counted
+               : survey_spelling_of(column, row->terms.hypotheses) != SPELLED_OTHERWISE;
+}
+
+/* Votes that no heading names may be any other columns of a few values, such as two systems' numbers beside the winner. */
+static void proposal_warn_of_other_votes(const struct evidence_row *row, const struct upload_reading *reading) {
+    struct names votes = {""};
+    struct blame doubt;
+    uint32_t other = 0;
+    if (row->layout.pinned != NULL || reading->wants_answers || row->record->form != NULL || row->has[COLUMN_LOGLIK])
+        return;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct survey_column *column = row->surveyed[i];
+        if (row->roles[i] != COLUMN_VOTE) continue;
+        if (row->is_given[i] || column->role == COLUMN_VOTE || column->kind != HEADING_OTHER ||
+            column->fractions > 0 || heading_is_a_judges(column->name))
+            return;
+        (void)names_add(&votes, column->column.name);
+    }
+    while (other < row->record->count && !proposal_could_hold_votes(row, reading, other)) other++;
+    if (votes.text[0] == '\0' || other == row->record->count) return;
+    (void)blame_line(&doubt, 0, STATUS_OK,
+                     "is passed over, and only their values make votes of %s. If it has the votes, add", votes.text);
+    proposal_warn_of_column(row, reading, other, doubt.text, COLUMN_VOTE);
+}
+
+static void proposal_warn_of_exports(const struct evidence_row *row, const struct upload_reading *reading) {
+    const uint32_t status = exports_find_work(row->record).status, id = row->layout.places[COLUMN_SUBJECT];
+    const bool is_told = row->layout.pinned != NULL || guide_assigns(reading->guide, COLUMN_SUBJECT);
+    if (row->number > 0) return;
+    if (reading->wants_answers && !is_told && id != LAYOUT_NONE && row->record->columns[id].number == 0 &&
+        scan_is(row->record->columns[id].name, "id") && exports_is_of_studio(row->record) &&
+        layouts_role_in_votes(reading->layouts, "annotation_id completed_by").bytes == 0)
+        proposal_warn(
+            reading->layouts->proposal,
+            json_sprintf(
+                "%s: in JSON-MIN, Label Studio overwrites a task's own \"id\" with its number, so the answers may land on other cases. Export CSV or JSON, or if the numbers are the cases' ids, add --column subject=id",
+                reading->name));
+    if (reading->wants_answers || status == LAYOUT_NONE ||
+        reading->guide->choices.count + row->layout.choices.count > 0)
+        return;
+    const struct dictionary *words = &row->surveyed[status]->words;
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(words, entry)) != NULL;) {
+        struct blame advice = {0};
+        if (!scan_is(dictionary_text(entry), "rejected")) continue;
+        advice_only(&advice, row->record->columns[status],
+                    slice_of_text(exports_is_of_studio(row->record) ? "accepted" : "Approved"));
+        proposal_warn(
+            reading->layouts->proposal,
+            json_sprintf("%s: rejected work counts as votes; to leave it out, add %s", reading->name, advice.text));
+        return;
+    }
+}
+
 static void proposal_warn_of_columns(const struct evidence_row *row, const struct upload_reading *reading) {
     const bool lacks_numbers =
         row->layout.places[COLUMN_VOTE] != LAYOUT_NONE && !row->layout.has_shares[row->layout.places[COLUMN_VOTE]] &&
@@ -112,7 +174,8 @@ static void proposal_warn_of_columns(const struct evidence_row *row, const struc
         if (row->is_given[i]) continue;
         /* Prodigy keeps the labels that the annotator has turned down. */
         if (row->roles[i] == COLUMN_REMARK && scan_is(column->name, "answer") &&
-            dictionary_find(&column->words, slice_of_text("reject")) != NULL && reading->guide->choices.count == 0)
+            dictionary_find(&column->words, slice_of_text("reject")) != NULL &&
+            reading->guide->choices.count + row->layout.choices.count == 0)
             proposal_warn_of_column(
                 row, reading, i, "rejects some rows, which still count. Add --only answer=accept, or", COLUMN_IGNORE);
         if (reading->wants_answers) continue;
@@ -138,6 +201,8 @@ enum status proposal_check_columns(struct evidence_row *row, const struct upload
     proposal->has_usual_pair = vote_has_synonyms(row->terms.hypotheses);
     proposal->keeps_digits = reading->guide->keeps_digits;
     proposal_warn_of_columns(row, reading);
+    proposal_warn_of_other_votes(row, reading);
+    proposal_warn_of_exports(row, reading);
     proposal_watch_places(proposal, row, reading);
     return STATUS_OK;
 }
@@ -148,10 +213,7 @@ bool proposal_wants_rows(const struct evidence_row *row, const struct upload_rea
 }
 
 void proposal_hear_row(const struct evidence_row *row, const struct upload_reading *reading) {
-    const struct named_row *record = row->record;
-    if (!proposal_wants_rows(row, reading) ||
-        !guide_chooses(reading->guide, record->columns, record->values, record->count))
-        return;
+    if (!proposal_wants_rows(row, reading) || !row_is_chosen(row, reading->guide)) return;
     struct proposal_review *proposal = reading->layouts->proposal;
     if (proposal->is_placed) proposal_hear_places(proposal, row);
     if (proposal_wants_words(proposal, row)) proposal_hear_words(row, reading);
@@ -160,15 +222,15 @@ void proposal_hear_row(const struct evidence_row *row, const struct upload_readi
 enum status proposal_check_row(const struct evidence_row *row, const struct upload_reading *reading,
                                struct blame *ret_blame) {
     proposal_hear_row(row, reading);
-    if (row->record->form != NULL && reading->checked != NULL) return proposal_check_task(row, reading, ret_blame);
-    return row->layout.has_rivals ? proposal_check_rivals(row, reading, ret_blame) : STATUS_OK;
+    return row->record->form != NULL && reading->checked != NULL ? proposal_check_task(row, reading, ret_blame)
+                                                                 : STATUS_OK;
 }
 
 enum status proposal_check_file(const struct upload_reading *reading, struct blame *ret_blame) {
     if (reading->layouts == NULL || reading->predict == NULL || reading->is_one_judge) return STATUS_OK;
     struct proposal_review *proposal = reading->layouts->proposal;
     struct proposal_file file = proposal->file;
-    TRY(proposal_check_places(proposal, ret_blame));
+    TRY(proposal_check_places(proposal, reading, ret_blame));
     TRY(proposal_check_answers(reading->layouts, ret_blame));
     proposal_sum_up_words(&proposal->words, reading->hypotheses, &file);
     file.name = strdup(reading->name);

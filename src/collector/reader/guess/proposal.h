@@ -1,6 +1,6 @@
 /* The rules in this folder only **propose** a layout and classes. Whichever rules made it, a proposal must pass four checks, which all go through this header:
  *
- * 1. The truth is not picked from several plausible columns, and is no prediction.
+ * 1. The truth is not picked from several plausible columns, and is no prediction. The values decide that, and no heading is exempt.
  * 2. Rows are joined by their places only if no shared column contradicts that.
  * 3. Where nobody has named the classes, words that the answers or most members tell apart are not one class.
  * 4. No minority of the files names the classes against the others.
@@ -35,6 +35,8 @@ json_t *proposal_warnings(struct proposal_review *proposal);
 /* The rest is private to this room, and follows the reading of one file. Without layouts, only the first check is made. */
 
 struct evidence_row;
+struct row_memory;
+struct rivals;
 
 enum status proposal_check_columns(struct evidence_row *row, const struct upload_reading *reading,
                                    struct blame *ret_blame) MUST_USE;
@@ -43,6 +45,12 @@ enum status proposal_check_row(const struct evidence_row *row, const struct uplo
 /* Whether the rows from here on are of any use to proposal_hear_row. */
 bool proposal_wants_rows(const struct evidence_row *row, const struct upload_reading *reading);
 void proposal_hear_row(const struct evidence_row *row, const struct upload_reading *reading);
+/* For each row, if its layout `has_rivals`; and after the last. */
+void proposal_hear_rivals(const struct evidence_row *row, const struct upload_reading *reading, struct slice subject);
+enum status proposal_check_rivals(struct row_memory *memory, const struct upload_reading *reading,
+                                  struct blame *ret_blame) MUST_USE;
+/* Also for NULL. */
+void proposal_free_rivals(struct rivals *rivals);
 enum status proposal_check_file(const struct upload_reading *reading, struct blame *ret_blame) MUST_USE;
 
 #endif

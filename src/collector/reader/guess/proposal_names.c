@@ -75,7 +75,7 @@ enum status proposal_check_names(struct layouts *layouts, size_t members, const 
         *ret_file = found->name;
         return blame_line(
             ret_blame, found->line, STATUS_CONFLICT,
-            "most votes are 0 and 1 or the like, but this file's %s%s would rename the classes to %s; keep them with --hypotheses 0,1 and --map WORD=CLASS (or skip), or agree with --hypotheses '%s'",
+            "most votes are 0 and 1 or the like, but this file's %s%s would rename the classes to %s; keep them with --hypotheses 0,1 and --map WORD=CLASS (or abstain), or agree with --hypotheses '%s'",
             found->has_scores ? "headings" : "label ", found->has_scores ? "" : found->name_given.text, list.text,
             list.text);
     }

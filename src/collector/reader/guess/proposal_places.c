@@ -1,16 +1,19 @@
 /* The second check of a proposal (reader/guess/proposal.h). Files without ids are joined by the places of their rows, which gives a case the votes
  * of another if one file was sorted. A column that both have, such as a date, can show that. */
+#include <math.h>
+
 #include "reader/guess/proposal_work.h"
 #include "reader/guess/row_order.h"
 #include "text/scan.h"
 #include "text/words.h"
 
+enum { PROPOSAL_BINS_MAX = 20 };
 enum { PROPOSAL_TELLING_VALUES = 8 }; /* two columns with so many don't have each as often by chance */
 
 struct proposal_order {
     struct column column;
     size_t file;
-    bool is_telling;
+    bool is_telling, may_be_own;
     struct row_order rows;
 };
 
@@ -39,6 +42,17 @@ static struct proposal_order *proposal_find_order(const struct proposal_review *
     return NULL;
 }
 
+/* Deciles and folds are a few numbers in a row, each about as frequent as the next. */
+static bool proposal_has_bins(const struct survey_column *column) {
+    const double count = (double)column->words.count, usual = column->counted / count;
+    if (column->words.count > PROPOSAL_BINS_MAX || column->scores < column->filled ||
+        column->fractions + column->negatives > 0 || column->sum > count * column->filled)
+        return false;
+    for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;)
+        if (fabs(entry->value - usual) > 1 + usual / 3) return false;
+    return usual >= 2;
+}
+
 /* A rank or a fold is a model's own, although each has the same values. */
 void proposal_watch_places(struct proposal_review *proposal, const struct evidence_row *row,
                            const struct upload_reading *reading) {
@@ -60,6 +74,7 @@ void proposal_watch_places(struct proposal_review *proposal, const struct eviden
             CHECK(order != NULL);
             order->column = survey_keep_column(row->record->columns[i]);
             order->file = proposal->count;
+            order->may_be_own = !is_truth && column->counted > 0 && proposal_has_bins(column);
             order->is_telling = row->roles[i] == COLUMN_TIME || column->words.count >= PROPOSAL_TELLING_VALUES ||
                                 (column->counted == 0 && column->filled > 0) ||
                                 (is_truth && column->filled >= SURVEY_TELLING_ROWS && !reading->takes_truth);
@@ -78,8 +93,9 @@ void proposal_hear_places(struct proposal_review *proposal, const struct evidenc
             row_order_add(&proposal->placed[i]->rows, record->values[i], place, record->line);
 }
 
-/* Only the first file's column of each name is kept. */
-enum status proposal_check_places(struct proposal_review *proposal, struct blame *ret_blame) {
+/* Only the first file's column of each name is kept. 0.7.0 drew its samples without this check. */
+enum status proposal_check_places(struct proposal_review *proposal, const struct upload_reading *reading,
+                                  struct blame *ret_blame) {
     for (uint32_t i = proposal->orders_count; i-- > 0 && proposal->orders[i]->file == proposal->count;) {
         struct proposal_order *order = proposal->orders[i];
         const struct proposal_order *first = proposal_find_order(proposal, order->column, 0);
@@ -94,7 +110,8 @@ enum status proposal_check_places(struct proposal_review *proposal, struct blame
             advice_column(ret_blame, COLUMN_SUBJECT, order->column);
             advice_add(ret_blame, "; if it says nothing about the cases, add ");
             advice_column(ret_blame, COLUMN_IGNORE, order->column);
-            return STATUS_CONFLICT;
+            if (!order->may_be_own && guide_release(reading->guide) != RELEASE_0_7) return STATUS_CONFLICT;
+            proposal_warn(proposal, json_sprintf("%s: %s", reading->name, ret_blame->text));
         }
         proposal->orders[i] = proposal->orders[--proposal->orders_count];
         proposal_free_order(order);

@@ -151,20 +151,25 @@ enum status proposal_check_counts(const struct evidence_row *row, struct blame *
         "the rows have the same sum, so the columns seem to be classes with a count of votes each; if so, add --scores counts; if they are judges, name the classes with --hypotheses");
 }
 
+/* The advice has all frequent words, since one of them alone would leave the others to abstain. */
 static void proposal_warn_of_abstentions(const struct layouts *layouts) {
+    json_t *classes = json_copy(layouts->classes), *count;
     const char *word;
-    json_t *count;
     json_object_foreach(layouts->abstentions, word, count) {
         const json_int_t times = json_integer_value(count);
-        if (times < PROPOSAL_SLIP_TIMES || (uint64_t)times * PROPOSAL_FREQUENT_ONE_IN < layouts->proposal->votes ||
-            words_are(slice_of_text(word), "abstain*|abstention|skip|pending"))
-            continue;
+        if (times >= PROPOSAL_SLIP_TIMES && (uint64_t)times * PROPOSAL_FREQUENT_ONE_IN >= layouts->proposal->votes &&
+            !words_are(slice_of_text(word), "abstain*|abstention|skip|pending"))
+            (void)json_array_append_new(classes, json_string(word));
+    }
+    for (size_t i = json_array_size(layouts->classes); i < json_array_size(classes); i++) {
+        word = json_string_value(json_array_get(classes, i));
         proposal_warn(
             layouts->proposal,
             json_sprintf(
-                "%lld votes say \"%s\", and abstain. If that is a class, add --hypotheses '%s,%s'; if not, name the others alone",
-                times, word, proposal_list(layouts->classes).text, word));
+                "%lld votes say \"%s\", and abstain. If that is a class, add --hypotheses '%s'; if not, name the others alone",
+                json_integer_value(json_object_get(layouts->abstentions, word)), word, proposal_list(classes).text));
     }
+    json_decref(classes);
 }
 
 enum status proposal_check_words(struct layouts *layouts, size_t members, const char **ret_file,

@@ -59,17 +59,33 @@ void proposal_warn_of_column(const struct evidence_row *row, const struct upload
 uint32_t proposal_truth_column(const struct evidence_row *row, const struct upload_reading *reading);
 /* In a file of answers the votes are not read, so a column like "prediction_id" may have that role in vain. */
 bool proposal_has_votes(const struct evidence_row *row, uint32_t i);
-/* By the headings. It marks the rivals of the chosen column, which each row must then agree with. */
+/* Before the rows: finds the columns that may be rivals of the chosen one. */
 enum status proposal_check_truth(struct evidence_row *row, const struct upload_reading *reading,
                                  struct blame *ret_blame) MUST_USE;
-enum status proposal_check_rivals(const struct evidence_row *row, const struct upload_reading *reading,
-                                  struct blame *ret_blame) MUST_USE;
+
+/* What speaks for a column beside the truth, before any row is compared. */
+struct rival_signs {
+    bool has_classes; /* spelled in words, or as the truth's are */
+    bool is_worded;
+    bool is_headed;    /* like a truth or a correction */
+    bool is_predicted; /* headed like a prediction, or one of several judges */
+    bool may_grade;    /* headed like a grade, with values like yes and no */
+    bool says_correct; /* and that heading leaves no doubt */
+    bool is_doubt;     /* worth a warning, whatever the rows show */
+};
+
+/* proposal_rivals.c. `signs` has one for each column, and those of the truth are about its own heading. */
+void proposal_watch_rivals(struct evidence_row *row, uint32_t truth, const struct rival_signs *signs);
+/* Returns STATUS_CONFLICT. */
+enum status proposal_refuse_truth(struct row_memory *memory, struct column truth, uint64_t line, const char *why,
+                                  const char *other, struct blame *ret_blame);
 
 /* proposal_places.c: before a file's rows, for each of them, and after the last. */
 void proposal_watch_places(struct proposal_review *proposal, const struct evidence_row *row,
                            const struct upload_reading *reading);
 void proposal_hear_places(struct proposal_review *proposal, const struct evidence_row *row);
-enum status proposal_check_places(struct proposal_review *proposal, struct blame *ret_blame) MUST_USE;
+enum status proposal_check_places(struct proposal_review *proposal, const struct upload_reading *reading,
+                                  struct blame *ret_blame) MUST_USE;
 enum status proposal_check_task(const struct evidence_row *row, const struct upload_reading *reading,
                                 struct blame *ret_blame) MUST_USE;
 void proposal_free_order(struct proposal_order *order);

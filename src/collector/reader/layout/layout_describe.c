@@ -94,11 +94,26 @@ static json_t *layout_describe_column(const struct evidence_row *row, const stru
     return column;
 }
 
+static void layout_describe_choices(const struct evidence_row *row, const struct upload_reading *reading,
+                                    json_t *layout) {
+    json_t *own = layouts_list_rules(&row->layout.choices), *typed = layouts_list_rules(&reading->guide->choices),
+           *rule;
+    size_t i;
+    json_array_foreach(typed, i, rule) {
+        if (!layouts_lists(own, slice_of_text(json_string_value(rule)))) MUST(json_array_append(own, rule));
+    }
+    if (json_array_size(own) > 0) MUST(json_object_set(layout, "only", own));
+    json_decref(own);
+    json_decref(typed);
+}
+
 json_t *layout_describe(const struct evidence_row *row, const struct upload_reading *reading) {
     const enum score_scale scale = row->layout.scale != SCALE_UNKNOWN ? row->layout.scale : SCALE_PROBABILITIES;
     json_t *layout = json_pack("{s:s,s:s}", "holds", layout_holds(reading), "format", layout_format(row)),
            *columns = json_array();
     bool has_numbers = false;
+    if (reading->sheet != NULL && reading->sheet[0] != '\0')
+        MUST(json_object_set_new(layout, "sheet", layouts_text(slice_of_text(reading->sheet))));
     if (row->start.separator != 0) {
         MUST(json_object_set_new(layout, "separator", json_stringn(&row->start.separator, 1)));
         MUST(json_object_set_new(layout, row->start.has_header ? "header_row" : "first_row",
@@ -116,6 +131,8 @@ json_t *layout_describe(const struct evidence_row *row, const struct upload_read
                     has_numbers && scale != SCALE_PROBABILITIES &&
                         (scale == SCALE_LOGARITHMS ? row->layout.is_shifted : !layout_is_in_range(row)),
                     layout);
+    layout_describe_choices(row, reading, layout);
+    layout_put_flag("ignore_others", row->layout.ignores_others, layout);
     MUST(json_object_set_new(layout, "columns", columns));
     return layout;
 }

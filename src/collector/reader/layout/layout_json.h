@@ -6,6 +6,11 @@
 #include "reader/guess/survey.h"
 #include "reader/layout/layouts.h"
 
+/* Version 1 does not list its labels. */
+enum { LAYOUTS_VERSION = 2 };
+
+#define LAYOUT_SEPARATORS ",;\t|: ^~"
+
 /* The roles that --column lacks: a number for one class, all of them in one cell, and their classes in another. */
 #define LAYOUT_CLASS_SCORE "class_score"
 #define LAYOUT_SCORE_LIST  "score_list"
@@ -21,11 +26,17 @@ bool layout_is_in_range(const struct evidence_row *row);
 enum column_role layout_role_of(const json_t *column);
 /* Where the rows begin, by the pinned layout whose header fits the table best. Its separator is 0 if none is for a table. */
 struct sheet_start layout_find_start(const struct upload_reading *reading, struct slice text);
+/* STATUS_CONFLICT if the table would have the header of a layout, but for its separator. */
+enum status layout_check_separator(const struct upload_reading *reading, struct slice text,
+                                   struct blame *ret_blame) MUST_USE;
 /* Gives the row the pinned layout that fits its file. STATUS_CONFLICT if none does, or several do. */
 enum status layout_take_pinned(struct evidence_row *row, const struct upload_reading *reading,
                                struct blame *ret_blame) MUST_USE;
 /* How well a pinned layout suits the surveyed fields of JSON; 0: not at all. */
 uint32_t layout_rate_fields(const json_t *layout, const struct survey *survey, const struct upload_reading *reading);
+
+/* layouts.c: rules as they are typed, in a new array. */
+json_t *layouts_list_rules(const struct guide_rules *rules);
 
 /* Empty if it is none. */
 static inline struct slice layout_text(const json_t *object, const char *key) {

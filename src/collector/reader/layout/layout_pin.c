@@ -1,6 +1,7 @@
 /* Tomorrow's files have other names, so a pinned layout is found by its columns. A file's values never change what a column means: they
  * can only show that a layout does not fit. */
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/check.h"
 #include "base/num.h"
@@ -41,12 +42,14 @@ static bool pin_names_file(const json_t *layout, const struct upload_reading *re
 }
 
 /* The layout's next column of that name that is not taken yet, or NULL. */
-static const json_t *pin_take_column(const json_t *layout, struct slice name, bool is_taken[LAYOUTS_MAX]) {
+static const json_t *pin_take_column(const json_t *layout, struct slice name,
+                                     int (*compare)(const char *, const char *), bool is_taken[LAYOUTS_MAX]) {
     const json_t *columns = json_object_get(layout, "columns");
     json_t *text = layouts_text(name);
     size_t at = 0;
     while (at < json_array_size(columns) &&
-           (is_taken[at] || !json_equal(text, json_object_get(json_array_get(columns, at), "name"))))
+           (is_taken[at] || compare(json_string_value(text),
+                                    (const char *)layout_text(json_array_get(columns, at), "name").data) != 0))
         at++;
     json_decref(text);
     if (at < json_array_size(columns)) is_taken[at] = true;
@@ -63,46 +66,89 @@ static struct sheet_start pin_start_of(const json_t *layout) {
                                 first == NULL};
 }
 
-/* A whole header goes before the mere width of a table without one, and that before a part of a header. */
-static uint32_t pin_rate_start(const json_t *layout, const struct upload_reading *reading, char *text, size_t bytes) {
-    const struct sheet_start start = pin_start_of(layout);
+enum { PIN_FITS = 2 * CSV_FIELDS_MAX };
+
+/* A whole header goes before the mere width of a table without one, and that before a part of a header. From PIN_FITS on, all columns are there. */
+static uint32_t pin_rate_start(const json_t *layout, struct sheet_start start, const struct upload_reading *reading,
+                               char *text, size_t bytes) {
+    const size_t count = json_array_size(json_object_get(layout, "columns"));
     bool is_taken[LAYOUTS_MAX] = {0};
     struct sheet sheet;
     struct blame unused;
     uint32_t found = 0;
     if (sheet_open_at(text, bytes, start, &sheet, &unused) != STATUS_OK) return 1;
     for (uint32_t i = 0; i < sheet.width && start.has_header; i++)
-        found += pin_take_column(layout, sheet_name(sheet.header.fields[i]), is_taken) != NULL;
-    if (sheet.width != json_array_size(json_object_get(layout, "columns")) ||
-        (start.has_header && found < sheet.width))
+        found += pin_take_column(layout, sheet_name(sheet.header.fields[i]), strcasecmp, is_taken) != NULL;
+    if (sheet.width < count || (sheet.width > count && !pin_is_set(layout, "ignore_others")) ||
+        (start.has_header && found < count))
         return 1 + found;
-    return 2 * CSV_FIELDS_MAX + 2u * start.has_header + pin_names_file(layout, reading);
+    return PIN_FITS + 2u * start.has_header + pin_names_file(layout, reading);
+}
+
+/* The place of the best layout, if its table had this separator, or for 0 its own. */
+static uint32_t pin_find_start(const struct upload_reading *reading, struct slice text, char separator,
+                               uint32_t *ret_rate) {
+    const json_t *all = layouts_pinned(reading->layouts, "layouts");
+    const size_t bytes = num_min_size(text.bytes, PIN_HEAD_BYTES);
+    uint32_t found = (uint32_t)json_array_size(all);
+    char *copy = malloc(bytes + 1);
+    CHECK(copy != NULL);
+    *ret_rate = 0;
+    for (uint32_t i = 0; i < json_array_size(all); i++) {
+        const json_t *layout = json_array_get(all, i);
+        struct sheet_start start = pin_start_of(layout);
+        if (separator != 0) start.separator = separator;
+        const uint32_t rate = pin_is_for(layout, reading, "table")
+                                  ? pin_rate_start(layout, start, reading, memcpy(copy, text.data, bytes), bytes)
+                                  : 0;
+        if (rate <= *ret_rate) continue;
+        *ret_rate = rate;
+        found = i;
+    }
+    free(copy);
+    return found;
 }
 
 struct sheet_start layout_find_start(const struct upload_reading *reading, struct slice text) {
-    const json_t *all = layouts_pinned(reading->layouts, "layouts");
-    const size_t bytes = num_min_size(text.bytes, PIN_HEAD_BYTES);
-    struct sheet_start start = {0};
-    char *copy = malloc(bytes + 1);
-    CHECK(copy != NULL);
-    for (uint32_t i = 0, best = 0; i < json_array_size(all); i++) {
-        const json_t *layout = json_array_get(all, i);
-        const uint32_t rate = pin_is_for(layout, reading, "table")
-                                  ? pin_rate_start(layout, reading, memcpy(copy, text.data, bytes), bytes)
-                                  : 0;
-        if (rate <= best) continue;
-        best = rate;
-        start = pin_start_of(layout);
+    uint32_t rate;
+    const json_t *layout =
+        json_array_get(layouts_pinned(reading->layouts, "layouts"), pin_find_start(reading, text, 0, &rate));
+    return layout != NULL ? pin_start_of(layout) : (struct sheet_start){0};
+}
+
+static const char *pin_separator_name(char separator) {
+    static const char *const names[] = {"a comma", "a semicolon", "a tab",   "a bar",
+                                        "a colon", "a blank",     "a caret", "a tilde"};
+    static const char all[] = LAYOUT_SEPARATORS;
+    return names[strchr(all, separator) - all];
+}
+
+enum status layout_check_separator(const struct upload_reading *reading, struct slice text, struct blame *ret_blame) {
+    uint32_t rate;
+    (void)pin_find_start(reading, text, 0, &rate);
+    for (const char *separator = LAYOUT_SEPARATORS; rate > 0 && rate < PIN_FITS && *separator != '\0'; separator++) {
+        uint32_t other_rate;
+        const uint32_t at = pin_find_start(reading, text, *separator, &other_rate);
+        const struct sheet_start start =
+            pin_start_of(json_array_get(layouts_pinned(reading->layouts, "layouts"), at));
+        if (other_rate >= PIN_FITS + 2u * (rate > 1))
+            return blame_line(ret_blame, start.line, STATUS_CONFLICT,
+                              "it fits nothing in --layout: its separator is %s, but that of layout %u is %s",
+                              pin_separator_name(*separator), at + 1, pin_separator_name(start.separator));
     }
-    free(copy);
-    return start;
+    return STATUS_OK;
 }
 
 uint32_t layout_rate_fields(const json_t *layout, const struct survey *survey, const struct upload_reading *reading) {
     bool is_taken[LAYOUTS_MAX] = {0};
     if (!pin_is_for(layout, reading, survey->form != NULL ? survey->form : "json")) return 0;
-    for (uint32_t i = 0; i < survey->count && survey->form == NULL; i++)
-        if (pin_take_column(layout, survey->columns[i].column.name, is_taken) == NULL) return 1;
+    size_t found = 0;
+    for (uint32_t i = 0; i < survey->count; i++)
+        found += pin_take_column(layout, survey->columns[i].column.name, strcasecmp, is_taken) != NULL;
+    if (survey->form == NULL &&
+        found < (pin_is_set(layout, "ignore_others") ? json_array_size(json_object_get(layout, "columns"))
+                                                     : survey->count))
+        return 1;
     return 2u + pin_names_file(layout, reading);
 }
 
@@ -120,20 +166,33 @@ static enum status pin_match_columns(struct pin_trial *trial) {
     const json_t *columns = json_object_get(trial->layout, "columns");
     const bool is_table = row->start.separator != 0;
     bool is_taken[LAYOUTS_MAX] = {0};
-    for (uint32_t i = 0; i < record->count; i++) {
+    const bool ignores_others = pin_is_set(trial->layout, "ignore_others");
+    for (uint32_t i = 0; i < record->count; i++)
         trial->columns[i] = is_table && !row->start.has_header
                                 ? json_array_get(columns, i)
-                                : pin_take_column(trial->layout, record->columns[i].name, is_taken);
+                                : pin_take_column(trial->layout, record->columns[i].name, strcmp, is_taken);
+    for (uint32_t i = 0; i < record->count; i++) {
+        if (trial->columns[i] == NULL && (!is_table || row->start.has_header))
+            trial->columns[i] = pin_take_column(trial->layout, record->columns[i].name, strcasecmp, is_taken);
         trial->likeness += 2u * (trial->columns[i] != NULL);
     }
     trial->likeness += record->count == json_array_size(columns);
     if (is_table && !row->start.has_header)
-        return record->count == json_array_size(columns)
+        return record->count == json_array_size(columns) ||
+                       (ignores_others && record->count > json_array_size(columns))
                    ? STATUS_OK
                    : blame_line(&trial->why, 0, STATUS_CONFLICT, "it should have %zu columns, not %u",
                                 json_array_size(columns), record->count);
-    for (uint32_t i = 0; i < record->count && record->form == NULL; i++)
-        if (trial->columns[i] == NULL) return pin_refuse(trial, record->columns[i].name, "is unknown");
+    for (uint32_t i = 0; i < record->count && record->form == NULL; i++) {
+        bool is_any_taken[LAYOUTS_MAX] = {0};
+        if (trial->columns[i] != NULL) continue;
+        if (!ignores_others)
+            return pin_refuse(trial, record->columns[i].name,
+                              "is unknown; add it there, or set \"ignore_others\" to true");
+        const json_t *twin = pin_take_column(trial->layout, record->columns[i].name, strcmp, is_any_taken);
+        if (twin != NULL && layout_role_of(twin) > COLUMN_IGNORE)
+            return pin_refuse(trial, record->columns[i].name, "appears twice");
+    }
     for (size_t i = 0; i < json_array_size(columns); i++) {
         const json_t *column = json_array_get(columns, i);
         const enum column_role role = layout_role_of(column);
@@ -154,6 +213,9 @@ static void pin_take_role(struct evidence_row *row, const struct guide *guide, u
     struct vote_layout *layout = &row->layout;
     enum column_role role = column != NULL ? layout_role_of(column) : row->record->roles[i];
     if (column == NULL && role == COLUMN_REMARK) role = meaning_role_in_log(row->record->names[i]);
+    /* A marking keeps its rows back, whatever else is ignored. */
+    if (column == NULL && layout->ignores_others && role != COLUMN_MARKING) role = COLUMN_IGNORE;
+    layout->labels[i] = json_object_get(column, "labels");
     const uint32_t mapped = vote_mapped(row->terms.hypotheses, guide, row->record->columns[i]);
     const bool is_pair = layout->count == 2;
     row->roles[i] = role;
@@ -279,11 +341,33 @@ static enum status pin_take_scale(struct pin_trial *trial) {
                              (const char *)name.data);
 }
 
+/* A rule for a column that is not there would drop every row. */
+static enum status pin_take_choices(struct pin_trial *trial) {
+    const struct named_row *record = trial->row->record;
+    const json_t *only = json_object_get(trial->layout, "only");
+    struct guide_rules *choices = &trial->row->layout.choices;
+    for (uint32_t r = 0; r < json_array_size(only); r++) {
+        const bool is_valid = choices_add(choices, json_string_value(json_array_get(only, r)));
+        CHECK(is_valid);
+        uint32_t at = 0;
+        while (at < record->count && !column_is(record->columns[at], choices->list[r].left)) at++;
+        if (at == record->count && record->form == NULL)
+            return pin_refuse(trial, choices->list[r].left, "is missing, which \"only\" needs");
+    }
+    return STATUS_OK;
+}
+
 static enum status pin_try(struct pin_trial *trial) {
     struct evidence_row *row = trial->row;
+    const char *sheet = (const char *)layout_text(trial->layout, "sheet").data;
     TRY(pin_match_columns(trial));
+    if (trial->reading->sheet != NULL && strcasecmp(sheet, trial->reading->sheet) != 0)
+        return blame_line(&trial->why, 0, STATUS_CONFLICT, "the workbook has no sheet \"%.100s\" to read", sheet);
     TRY(row_begin_layout(row, &trial->why));
     row->layout.pinned = trial->reading->layouts->pinned;
+    row->layout.is_exact = json_integer_value(json_object_get(row->layout.pinned, "version")) > 1;
+    row->layout.ignores_others = pin_is_set(trial->layout, "ignore_others");
+    TRY(pin_take_choices(trial));
     row->spreads = 0;
     for (uint32_t i = 0; i < row->record->count; i++) pin_take_role(row, trial->reading->guide, i, trial->columns[i]);
     row_index_layout(row);
@@ -316,7 +400,41 @@ static bool pin_has_classes(const struct evidence_row *row, const json_t *classe
     return json_array_size(classes) == json_array_size(row->terms.hypotheses);
 }
 
-/* Of several that fit, one that names the file goes first, then the one with the same columns, then one whose scale suits the numbers. */
+/* Whether the row's layout lists all labels that the survey has met. */
+static bool pin_lists_labels(const struct evidence_row *row) {
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct dictionary *words = &row->surveyed[i]->words;
+        for (const struct dictionary_entry *entry = NULL; row->layout.labels[i] != NULL &&
+                                                          !row->layout.has_shares[i] &&
+                                                          (entry = dictionary_next(words, entry)) != NULL;)
+            if (label_list_find(row->layout.labels[i], dictionary_text(entry)) == NULL) return false;
+    }
+    return true;
+}
+
+/* Whether two layouts differ only in which labels they list, so that a file which both can read means the same by either. */
+static bool pin_are_alike(const json_t *one, const json_t *other) {
+    json_t *both[] = {json_deep_copy(one), json_deep_copy(other)}, *class;
+    const char *label;
+    bool are_alike = true;
+    for (size_t i = 0; i < json_array_size(json_object_get(one, "columns")); i++) {
+        json_t *first = json_array_get(json_object_get(both[0], "columns"), i),
+               *second = json_array_get(json_object_get(both[1], "columns"), i);
+        json_object_foreach(json_object_get(first, "labels"), label, class) {
+            const json_t *same = json_object_get(json_object_get(second, "labels"), label);
+            are_alike &= same == NULL || json_equal(same, class);
+        }
+        are_alike &= (json_object_del(first, "labels") == 0) == (json_object_del(second, "labels") == 0);
+    }
+    for (size_t i = 0; i < 2; i++) (void)json_object_del(both[i], "files");
+    are_alike &= json_equal(both[0], both[1]);
+    json_decref(both[0]);
+    json_decref(both[1]);
+    return are_alike;
+}
+
+/* Of several that fit, one that names the file goes first, then the one with the same columns, then one that has the labels, and then one whose
+ * scale suits the numbers. */
 enum status layout_take_pinned(struct evidence_row *row, const struct upload_reading *reading,
                                struct blame *ret_blame) {
     const json_t *all = layouts_pinned(reading->layouts, "layouts");
@@ -332,9 +450,11 @@ enum status layout_take_pinned(struct evidence_row *row, const struct upload_rea
         struct pin_trial trial = {.layout = json_array_get(all, i), .reading = reading, .row = row, .likeness = 1};
         if (!pin_is_for(trial.layout, reading, layout_format(row)) || !pin_has_same_rows(trial.layout, row)) continue;
         if (pin_try(&trial) == STATUS_OK) {
-            const uint32_t rate = 8u * CSV_FIELDS_MAX * pin_names_file(trial.layout, reading) + 2 * trial.likeness +
-                                  layout_is_in_range(row);
-            if (rate >= best) rival = i;
+            const uint32_t rate = 16u * CSV_FIELDS_MAX * pin_names_file(trial.layout, reading) + 4 * trial.likeness +
+                                  2u * pin_lists_labels(row) + layout_is_in_range(row);
+            if (rate > best ||
+                (rate == best && !(row->layout.is_exact && pin_are_alike(json_array_get(all, chosen), trial.layout))))
+                rival = i;
             if (rate > best) best = rate, chosen = i;
         } else if (trial.likeness > nearest) {
             nearest = trial.likeness;

@@ -1,5 +1,6 @@
 #include "reader/layout/layouts.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +13,7 @@
 #include "reader/layout/layout_json.h"
 #include "text/scan.h"
 
-enum { LAYOUTS_VERSION = 1, LAYOUTS_BYTES_MAX = 16 << 20, LAYOUTS_ABSTENTIONS_MAX = 1024 };
+enum { LAYOUTS_BYTES_MAX = 16 << 20, LAYOUTS_ABSTENTIONS_MAX = 1024 };
 
 struct layouts *layouts_open(void) {
     struct layouts *layouts = malloc(sizeof *layouts);
@@ -61,6 +62,7 @@ enum layouts_type {
     LAYOUTS_TEXTS,
     LAYOUTS_LIST,
     LAYOUTS_FLAG,
+    LAYOUTS_LABELS,
     LAYOUTS_NUMBER
 };
 
@@ -82,14 +84,20 @@ static bool layouts_is_of_type(const json_t *value, const struct layouts_key *ke
     case LAYOUTS_TEXTS: return json_is_array(value) && texts == json_array_size(value);
     case LAYOUTS_LIST: return json_array_size(value) > 0 && json_array_size(value) <= LAYOUTS_MAX;
     case LAYOUTS_FLAG: return json_is_boolean(value);
+    case LAYOUTS_LABELS: return json_is_object(value);
     default: return json_integer_value(value) > 0;
     }
 }
 
 static enum status layouts_check_keys(json_t *object, const struct layouts_key *keys, const json_t *classes,
                                       const char *where, struct blame *ret_blame) {
-    static const char *const wanted[] = {"a text",          "a column's name, or null",    "one of the classes",
-                                         "a list of texts", "a list of 1 to 1024 objects", "true or false",
+    static const char *const wanted[] = {"a text",
+                                         "a column's name, or null",
+                                         "one of the classes",
+                                         "a list of texts",
+                                         "a list of 1 to 1024 objects",
+                                         "true or false",
+                                         "an object with the class of each label",
                                          "a number from 1"};
     const char *name;
     json_t *value;
@@ -109,12 +117,28 @@ static enum status layouts_check_keys(json_t *object, const struct layouts_key *
     return STATUS_OK;
 }
 
+static enum status layouts_check_labels(json_t *labels, const json_t *classes, const char *where,
+                                        struct blame *ret_blame) {
+    const char *label;
+    json_t *class;
+    json_object_foreach(labels, label, class) {
+        if (!json_is_null(class) &&
+            (!json_is_string(class) ||
+             vote_find_name(classes, slice_of_text(json_string_value(class))) == PLAIN_NO_VOTE))
+            return blame_line(ret_blame, 0, STATUS_BAD_FORMAT,
+                              "%sunder \"labels\", give \"%.60s\" one of the classes, or null if it abstains", where,
+                              label);
+    }
+    return STATUS_OK;
+}
+
 static enum status layouts_check_column(json_t *column, const json_t *classes, const char *where,
                                         struct blame *ret_blame) {
     static const struct layouts_key keys[] = {{"name", LAYOUTS_TEXT, true, NULL},
                                               {"role", LAYOUTS_TEXT, true, NULL},
                                               {"judge", LAYOUTS_TEXT, false, NULL},
                                               {"class", LAYOUTS_CLASS, false, NULL},
+                                              {"labels", LAYOUTS_LABELS, false, NULL},
                                               {"one_means", LAYOUTS_CLASS, false, NULL},
                                               {"confidence", LAYOUTS_NAME, false, NULL},
                                               {"is_probability", LAYOUTS_FLAG, false, NULL},
@@ -124,6 +148,12 @@ static enum status layouts_check_column(json_t *column, const json_t *classes, c
                                               {"skips_others", LAYOUTS_FLAG, false, NULL},
                                               {0}};
     TRY(layouts_check_keys(column, keys, classes, where, ret_blame));
+    if (scan_is(layout_text(column, "role"), LABEL_LIST_OPEN))
+        return blame_line(ret_blame, 0, STATUS_BAD_FORMAT,
+                          "%sthis is a draft; give \"%.60s\" its role, such as subject, vote, truth or ignore", where,
+                          (const char *)layout_text(column, "name").data);
+    if (scan_is(layout_text(column, "role"), "vote truth"))
+        TRY(layouts_check_labels(json_object_get(column, "labels"), classes, where, ret_blame));
     if (layout_role_of(column) == COLUMN_ROLES_COUNT)
         return blame_line(
             ret_blame, 0, STATUS_BAD_FORMAT,
@@ -135,11 +165,15 @@ static enum status layouts_check_column(json_t *column, const json_t *classes, c
     return STATUS_OK;
 }
 
-static enum status layouts_check_one(json_t *layout, size_t number, const json_t *classes, struct blame *ret_blame) {
+static enum status layouts_check_one(json_t *layout, size_t number, const json_t *classes, bool is_exact,
+                                     struct blame *ret_blame) {
     static const struct layouts_key keys[] = {
         {"files", LAYOUTS_TEXTS, false, NULL},
         {"holds", LAYOUTS_TEXT, true, "predictions answers"},
         {"format", LAYOUTS_TEXT, true, NULL},
+        {"sheet", LAYOUTS_TEXT, false, NULL},
+        {"only", LAYOUTS_TEXTS, false, NULL},
+        {"ignore_others", LAYOUTS_FLAG, false, NULL},
         {"separator", LAYOUTS_TEXT, false, NULL},
         {"header_row", LAYOUTS_NUMBER, false, NULL},
         {"first_row", LAYOUTS_NUMBER, false, NULL},
@@ -153,20 +187,27 @@ static enum status layouts_check_one(json_t *layout, size_t number, const json_t
     TRY(layouts_check_keys(layout, keys, classes, where, ret_blame));
     const struct slice separator = layout_text(layout, "separator");
     const json_t *columns = json_object_get(layout, "columns");
-    if (separator.bytes > 1 || (separator.bytes == 1 && !scan_only(separator, ",;\t|: ^~")))
+    if (separator.bytes > 1 || (separator.bytes == 1 && !scan_only(separator, LAYOUT_SEPARATORS)))
         return blame_line(ret_blame, 0, STATUS_BAD_FORMAT,
                           "%s\"separator\" must be \"\\t\", a blank, or one of ,;|:^~", where);
     if (json_object_get(layout, "header_row") != NULL && json_object_get(layout, "first_row") != NULL)
         return blame_line(ret_blame, 0, STATUS_BAD_FORMAT, "%s\"first_row\" is for a table without a \"header_row\"",
                           where);
+    struct guide_rules choices = {0};
+    for (uint32_t i = 0; i < json_array_size(json_object_get(layout, "only")); i++)
+        if (!choices_add(&choices, json_string_value(json_array_get(json_object_get(layout, "only"), i))))
+            return blame_line(ret_blame, 0, STATUS_BAD_FORMAT, "%s\"only\" takes up to %d rules like COLUMN=VALUE",
+                              where, GUIDE_RULES_MAX);
     for (size_t i = 0; i < json_array_size(columns); i++) {
         (void)snprintf(where, sizeof where, "layout %zu, column %zu: ", number, i + 1);
+        if (!is_exact && json_object_get(json_array_get(columns, i), "labels") != NULL)
+            return blame_line(ret_blame, 0, STATUS_BAD_FORMAT, "%s\"labels\" needs \"version\": 2", where);
         TRY(layouts_check_column(json_array_get(columns, i), classes, where, ret_blame));
     }
     return STATUS_OK;
 }
 
-static json_t *layouts_list_rules(const struct guide_rules *rules) {
+json_t *layouts_list_rules(const struct guide_rules *rules) {
     json_t *texts = json_array();
     for (const struct guide_pair *rule = rules->list; rule < rules->list + rules->count; rule++)
         (void)json_array_append_new(texts,
@@ -191,13 +232,11 @@ static enum status layouts_take_rules(const json_t *texts, bool are_maps, struct
 }
 
 enum status layouts_pin(struct layouts *layouts, struct slice text, struct guide *guide, struct blame *ret_blame) {
-    static const struct layouts_key keys[] = {{"version", LAYOUTS_NUMBER, true, NULL},
-                                              {"classes", LAYOUTS_TEXTS, true, NULL},
-                                              {"abstain", LAYOUTS_TEXTS, false, NULL},
-                                              {"map", LAYOUTS_TEXTS, false, NULL},
-                                              {"only", LAYOUTS_TEXTS, false, NULL},
-                                              {"layouts", LAYOUTS_LIST, true, NULL},
-                                              {0}};
+    static const struct layouts_key keys[] = {
+        {"version", LAYOUTS_NUMBER, true, NULL}, {"refusal", LAYOUTS_TEXT, false, NULL},
+        {"classes", LAYOUTS_TEXTS, true, NULL},  {"abstain", LAYOUTS_TEXTS, false, NULL},
+        {"map", LAYOUTS_TEXTS, false, NULL},     {"only", LAYOUTS_TEXTS, false, NULL},
+        {"layouts", LAYOUTS_LIST, true, NULL},   {0}};
     json_error_t error;
     if (text.bytes == 0 || text.bytes > LAYOUTS_BYTES_MAX)
         return blame_line(ret_blame, 0, STATUS_BAD_FORMAT, "it is %s",
@@ -219,7 +258,8 @@ enum status layouts_pin(struct layouts *layouts, struct slice text, struct guide
                           "\"classes\" must be %d to %d different names, none of which is under \"abstain\"",
                           HYPOTHESES_MIN, HYPOTHESES_MAX);
     for (size_t i = 0; i < json_array_size(all); i++)
-        TRY(layouts_check_one(json_array_get(all, i), i + 1, classes, ret_blame));
+        TRY(layouts_check_one(json_array_get(all, i), i + 1, classes,
+                              json_integer_value(layouts_pinned(layouts, "version")) > 1, ret_blame));
     TRY(layouts_take_rules(layouts_pinned(layouts, "map"), true, guide, ret_blame));
     return layouts_take_rules(layouts_pinned(layouts, "only"), false, guide, ret_blame);
 }
@@ -239,6 +279,11 @@ static size_t layouts_add_once(json_t *array, json_t *json) {
     return at;
 }
 
+static void layouts_drop_labels(json_t *layout) {
+    const json_t *columns = json_object_get(layout, "columns");
+    for (size_t i = 0; i < json_array_size(columns); i++) (void)json_object_del(json_array_get(columns, i), "labels");
+}
+
 /* A pipe comes in many pieces. */
 void layouts_begin_file(const struct upload_reading *reading) {
     struct layouts *layouts = reading->layouts;
@@ -250,6 +295,80 @@ void layouts_begin_file(const struct upload_reading *reading) {
     }
     json_decref(name);
     if (layouts->classes == NULL) layouts->classes = json_deep_copy(reading->hypotheses);
+    layouts->wants_scores = reading->wants_scores;
+    /* The next piece's layout is compared with these. */
+    const json_t *known = layouts_of_last(layouts, "layouts");
+    for (size_t i = 0; i < json_array_size(known); i++) layouts_drop_labels(json_array_get(known, i));
+}
+
+void layouts_end_file(const struct upload_reading *reading, struct label_list *labels, bool is_refused) {
+    json_t *layout;
+    size_t i;
+    if (reading->layouts == NULL) return;
+    json_array_foreach(layouts_of_last(reading->layouts, "layouts"), i, layout) {
+        if (reading->layouts->lists_labels) label_list_write(labels, reading->layouts->classes, is_refused, layout);
+    }
+    if (labels->interpreted[0] == '\0') return;
+    struct blame warning;
+    char line[32] = "";
+    if (labels->interpreted_line > 0) (void)snprintf(line, sizeof line, ":%" PRIu64, labels->interpreted_line);
+    (void)blame_line(
+        &warning, 0, STATUS_OK,
+        "%.200s%s: --layout does not list its labels, so this reads %s. If that is right, add --save-layout once, and use the new file",
+        reading->name, line, labels->interpreted);
+    MUST(json_array_append_new(proposal_warnings(reading->layouts->proposal), json_string(warning.text)));
+    labels->interpreted[0] = '\0';
+}
+
+void layouts_forget(struct layouts *layouts) {
+    MUST(json_array_clear(layouts->files));
+    MUST(json_object_clear(layouts->abstentions));
+    json_decref(layouts->classes);
+    layouts->classes = NULL;
+    proposal_close(layouts->proposal);
+    layouts->proposal = proposal_open();
+}
+
+static bool layouts_holds_answers(const json_t *layout) { return scan_is(layout_text(layout, "holds"), "answers"); }
+
+bool layouts_have_file(const struct layouts *layouts, const char *name, bool is_answers) {
+    json_t *file;
+    size_t i;
+    json_array_foreach(layouts->files, i, file) {
+        const json_t *layout = json_array_get(json_object_get(file, "layouts"), 0);
+        if (layout != NULL && slice_equal(layout_text(file, "file"), slice_of_text(name)) &&
+            layouts_holds_answers(layout) == is_answers)
+            return true;
+    }
+    return false;
+}
+
+struct slice layouts_role_in_votes(const struct layouts *layouts, const char *column) {
+    for (size_t f = 0; layouts != NULL && f < json_array_size(layouts->files); f++) {
+        const json_t *layout = json_array_get(json_object_get(json_array_get(layouts->files, f), "layouts"), 0),
+                     *json;
+        size_t c;
+        json_array_foreach(json_object_get(layout, "columns"), c, json) {
+            if (!layouts_holds_answers(layout) && scan_is(layout_text(json, "name"), column))
+                return layout_text(json, "role");
+        }
+    }
+    return slice_of_text("");
+}
+
+json_t *layouts_find_sheets(const struct layouts *layouts, const char *name, bool is_answers) {
+    json_t *sheets = json_array(), *layout;
+    bool is_named = false;
+    size_t i;
+    json_array_foreach(layouts_pinned(layouts, "layouts"), i, layout) {
+        const bool names = layouts_lists(json_object_get(layout, "files"), slice_of_text(name));
+        if (layouts_holds_answers(layout) != is_answers || (is_named && !names)) continue;
+        if (names && !is_named) MUST(json_array_clear(sheets));
+        is_named = names;
+        if (layout_text(layout, "sheet").bytes > 0 && !layouts_lists(sheets, layout_text(layout, "sheet")))
+            MUST(json_array_append(sheets, json_object_get(layout, "sheet")));
+    }
+    return sheets;
 }
 
 /* The rows of a tool's own format differ in their fields, but have one layout. */
@@ -301,25 +420,65 @@ void layouts_note_abstention(const struct upload_reading *reading, struct slice 
     free(key);
 }
 
-json_t *layouts_save(const struct layouts *layouts, const struct guide *guide) {
+/* Saving. */
+
+/* A new reference. What `abstain` says need not be repeated, and listed digits need no side, unless a rule makes numbers of words. */
+static json_t *layouts_trim(const json_t *layout, const json_t *abstain, bool has_maps) {
+    json_t *trimmed = json_deep_copy(layout), *column, *class;
+    const char *label;
+    void *next;
+    size_t i;
+    json_array_foreach(json_object_get(trimmed, "columns"), i, column) {
+        json_t *labels = json_object_get(column, "labels");
+        json_object_foreach_safe(labels, next, label, class) {
+            if (json_is_null(class) && layouts_lists(abstain, slice_of_text(label)))
+                MUST(json_object_del(labels, label));
+        }
+        if (labels != NULL && !has_maps && json_object_get(column, "is_probability") == NULL)
+            (void)json_object_del(column, "one_means");
+    }
+    return trimmed;
+}
+
+static json_t *layouts_without_labels(const json_t *layout) {
+    json_t *copy = json_deep_copy(layout);
+    layouts_drop_labels(copy);
+    return copy;
+}
+
+static json_t *layouts_gather(const struct layouts *layouts, const struct guide *guide, int version,
+                              const char *refusal) {
     json_t *distinct = json_array(), *saved = json_array(), *words = json_array(), *file, *layout, *count;
     const char *word;
     size_t f, i;
-    json_array_foreach(layouts->files, f, file) {
-        json_array_foreach(json_object_get(file, "layouts"), i, layout) {
-            const size_t at = layouts_add_once(distinct, json_incref(layout));
-            if (at == json_array_size(saved)) MUST(json_array_append_new(saved, json_pack("{s:[]}", "files")));
-            MUST(json_object_update(json_array_get(saved, at), layout));
-            MUST(json_array_append(json_object_get(json_array_get(saved, at), "files"),
-                                   json_object_get(file, "file")));
-        }
-    }
-    json_decref(distinct);
     (void)json_array_extend(words, layouts_pinned(layouts, "abstain"));
     json_object_foreach(layouts->abstentions, word, count) {
         if (!layouts_lists(words, slice_of_text(word))) MUST(json_array_append_new(words, json_string(word)));
     }
-    return json_pack("{s:i,s:O?,s:o,s:o,s:o,s:o}", "version", LAYOUTS_VERSION, "classes", layouts->classes, "abstain",
-                     words, "map", layouts_list_rules(&guide->maps), "only", layouts_list_rules(&guide->choices),
-                     "layouts", saved);
+    json_array_foreach(layouts->files, f, file) {
+        json_array_foreach(json_object_get(file, "layouts"), i, layout) {
+            const size_t at =
+                layouts_add_once(distinct, version > 1 ? layouts_trim(layout, words, guide->maps.count > 0)
+                                                       : layouts_without_labels(layout));
+            if (at == json_array_size(saved)) MUST(json_array_append_new(saved, json_pack("{s:[]}", "files")));
+            MUST(json_object_update(json_array_get(saved, at), json_array_get(distinct, at)));
+            (void)layouts_add_once(json_object_get(json_array_get(saved, at), "files"),
+                                   json_incref(json_object_get(file, "file")));
+        }
+    }
+    json_decref(distinct);
+    return json_pack("{s:i,s:o*,s:O?,s:o,s:o,s:o*,s:o}", "version", version, "refusal",
+                     refusal != NULL ? layouts_text(slice_of_text(refusal)) : NULL, "classes", layouts->classes,
+                     "abstain", words, "map", layouts_list_rules(&guide->maps), "only",
+                     version > 1 ? NULL : layouts_list_rules(&guide->choices), "layouts", saved);
+}
+
+json_t *layouts_save(const struct layouts *layouts, const struct guide *guide, const char *refusal) {
+    CHECK(layouts->lists_labels);
+    return layouts_gather(layouts, guide, LAYOUTS_VERSION, refusal);
+}
+
+json_t *layouts_report(const struct layouts *layouts, const struct guide *guide) {
+    return json_integer_value(layouts_pinned(layouts, "version")) > 1 ? json_incref(layouts->pinned)
+                                                                      : layouts_gather(layouts, guide, 1, NULL);
 }

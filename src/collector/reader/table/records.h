@@ -11,6 +11,9 @@
 #include "reader/field/guide.h"
 #include "reader/table/csv.h"
 
+/* What has become of a task in a labelling or grading tool. Only work that is done is an answer. */
+enum work_state { WORK_DONE, WORK_REJECTED, WORK_SKIPPED, WORK_OPEN, WORK_FAILED, WORK_STATES };
+
 /* Valid during the visit. */
 struct named_row {
     uint64_t line;
@@ -20,7 +23,8 @@ struct named_row {
     struct slice names[CSV_FIELDS_MAX];  /* without the path, for the fields beside the anchor */
     struct slice values[CSV_FIELDS_MAX]; /* null is empty */
     /* What a format says itself; all zeros in plain JSON and tables. */
-    const char *form; /* its name */
+    const char *form;      /* its name */
+    enum work_state state; /* from WORK_SKIPPED on, the vote is the format's word for that, and no label */
     enum column_role roles[CSV_FIELDS_MAX];
     struct slice units[CSV_FIELDS_MAX];
 };
