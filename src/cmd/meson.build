@@ -62,7 +62,7 @@ cmd_library_sources = files(
   'spot/lapse.c', 'spot/spot_check.c', 'spot/spot_jury.c', 'spot/spot_options.c', 'spot/spot_report.c', 'spot/spot_results.c',
   'spot/spot_steps.c', 'spot/spot_view.c', 'spot/spot_votes.c', 'spot/spot_group.c', 'spot/spot_member.c',
   'spot/spot_answers.c', 'spot/spot_desk.c', 'spot/spot_image.c', 'spot/spot_parent.c', 'spot/spot_reviews.c', 'spot/spot_server.c',
-  'spot/spot_claims.c', 'spot/spot_lookup.c', 'spot/spot_pictures.c', 'spot/spot_typed.c',
+  'spot/spot_claims.c', 'spot/spot_earlier.c', 'spot/spot_lookup.c', 'spot/spot_pictures.c', 'spot/spot_typed.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/group_continue.c', 'recover/log.c',
   'recover/refounding.c', 'recover/restore.c', 'recover/resubmit.c', 'recover/snapshot_case.c',

@@ -30,6 +30,7 @@ foreach name, arguments : {
   'kill': [],
   'late': [],
   'layouts': [],
+  'answers': [],
   'late_ballots': [],
   'group_check': [],
   'check_effects': [],

@@ -150,6 +150,10 @@ bool spot_only_draws(const struct invocation *invocation);
 const char *spot_find_misfit(const struct invocation *invocation, bool is_of_group);
 int spot_read_options(const struct invocation *invocation, struct spot_job *job);
 
+/* spot_earlier.c */
+/* Runs `draw`, which loads the votes and sets the stamp. If a stored sample does not fit them, it tries the earlier releases' readings. */
+enum status spot_draw_as_drawn(struct spot_job *job, enum status (*draw)(struct spot_job *job)) MUST_USE;
+
 /* spot_votes.c */
 enum status spot_load_votes(struct spot_job *job) MUST_USE;
 

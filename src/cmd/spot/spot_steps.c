@@ -208,7 +208,7 @@ enum status spot_decide_table(struct spot_job *job) {
 enum status spot_compute(struct spot_job *job) {
     const struct invocation *invocation = job->run.invocation;
     TRY(spot_load_sample(job));
-    TRY((invocation->command->remote ? spot_member_draw : spot_draw_from_files)(job));
+    TRY(invocation->command->remote ? spot_member_draw(job) : spot_draw_as_drawn(job, spot_draw_from_files));
     TRY(spot_load_exhibits(job));
     TRY(spot_spare_answers(job));
     if (spot_only_draws(invocation)) return STATUS_OK;
