@@ -136,7 +136,8 @@ class InAGroup(Batch):
         self.assertEqual(len({row[0] for row in rows}), 20)
         rows = [[subject, case, "fraud" * (i >= 20), draw] for i, (subject, case, _, draw) in enumerate(rows)]
         self.write("truth.csv", [["id", "truth"], *([it, "legit"] for it in jury.truth)])
-        self.refuses(f"--sample {self.write('s.csv', [head, *reversed(rows)])} --answers truth.csv", "another sample")
+        self.write("s.csv", [head, *reversed(rows)])
+        self.refuses("--sample s.csv --answers truth.csv --insist", "another sample")
         self.assertEqual(jury.await_stage(1, "final")["answers"], ["legit"] * 20 + ["fraud"] * 20)
 
 

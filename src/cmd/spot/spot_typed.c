@@ -115,7 +115,7 @@ static void typed_take_row(struct typed_table *table, const struct sheet *sheet,
                is_checked = slice_equal(status, slice_of_text("checked"));
     const bool is_reviewed = odds == 0 && slice_equal(status, slice_of_text("reviewed"));
     struct typed_label label = {row->line, row->fields[TYPED_SUBJECT], word, TYPED_NO_ROW, TYPED_GAP};
-    const uint32_t at = job->fates != NULL ? typed_find_row(table, label.subject) : TYPED_NO_ROW;
+    const uint32_t at = table->is_other ? TYPED_NO_ROW : typed_find_row(table, label.subject);
     if (at != TYPED_NO_ROW) {
         table->is_other |= table->is_seen[at] || is_checked != (job->fates[at] == CREDIMUS_SPOT_CHECKED) ||
                            (!is_reviewed && sheet->has[TYPED_ODDS] && odds != job->verdicts.odds[at]);
