@@ -215,6 +215,20 @@ class EarlierSamples(Files):
         self.write("a", [("id", "annotator", "annotation_id", "pet"), *rows[1:]], "xlsx")
         self.refuses("spot-check a --sample sample --one-in 5", "only that release gives its table")
 
+    def test_a_workbook_had_other_ids_in_0_8(self) -> None:
+        ids = {
+            b"><v>1.1000000000000001</v>": "1.1000000000000001",
+            b' s="3"><v>43831</v>': "2020-01-01",
+            b' s="3"><v>43831.25</v>': "2020-01-01 06:00:00",
+            b' s="5"><v>43833</v>': "43833",
+            b' s="6"><v>0.75</v>': "0.75",
+        }
+        rows = [("id", "prediction"), *self.truth.items()]
+        self.write("a", [*rows, *((it, "cat") for it in ids.values())])
+        table = self.sample("a")
+        self.write("a", [*rows, *((it, "cat") for it in ids)], "xlsx")
+        self.gives(table, "a", "0.8.0")
+
     def test_a_skip_was_a_vote_in_0_8(self) -> None:
         self.lay_out(ORDERS)
         files = f"a --hypotheses {','.join(ORDERS)}"

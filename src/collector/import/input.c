@@ -72,10 +72,11 @@ static enum status input_read_workbook(const struct importer *importer, struct i
     json_t *sheets = layouts_find_sheets(importer->layouts, input->name, input->holds_answers);
     enum status status = STATUS_MISSING;
     const char *found = NULL;
+    const bool is_as_stored = importer->guide.release != RELEASE_LATEST;
     for (size_t i = 0; i < json_array_size(sheets) && (status == STATUS_OK || status == STATUS_MISSING); i++) {
         const char *name = json_string_value(json_array_get(sheets, i));
         char *text;
-        status = workbook_read(file, name, &text, &input->bytes, ret_blame);
+        status = workbook_read(file, name, is_as_stored, &text, &input->bytes, ret_blame);
         if (status != STATUS_OK) continue;
         free(*ret_text);
         *ret_text = text;
@@ -88,7 +89,8 @@ static enum status input_read_workbook(const struct importer *importer, struct i
     }
     json_decref(sheets);
     if (status == STATUS_MISSING)
-        status = found != NULL ? STATUS_OK : workbook_read(file, NULL, ret_text, &input->bytes, ret_blame);
+        status =
+            found != NULL ? STATUS_OK : workbook_read(file, NULL, is_as_stored, ret_text, &input->bytes, ret_blame);
     if (status == STATUS_OK) input->sheet = found != NULL ? found : "";
     if (status != STATUS_OK) free(*ret_text);
     return status;

@@ -67,6 +67,7 @@ struct workbook {
     json_t *hidden;                   /* the same for those that the user can't see */
     char folder[WORKBOOK_PATH_BYTES]; /* of the main part */
     bool is_1904, is_in_styles;
+    bool is_as_stored;  /* cells are read as 0.8.0 did, to which a sample that it has drawn is bound */
     bool is_uncomputed; /* its writer has left the formulas to the spreadsheet that opens it */
     bool has_clock[CSV_FIELDS_MAX + 1];
     uint8_t formats[WORKBOOK_STYLES_MAX], styles[WORKBOOK_STYLES_MAX];
@@ -156,7 +157,7 @@ static void workbook_take_relation(struct workbook *book, const char **attribute
     (void)json_object_set_new(book->parts, type, path);
 }
 
-static uint8_t workbook_format_of(const char *code) {
+static uint8_t workbook_format_of(const struct workbook *book, const char *code) {
     if (scan_only(slice_of_text(code), "0") && strlen(code) < WORKBOOK_AS_DATE) return (uint8_t)strlen(code);
     const bool has_t = strstr(code, "\\T") != NULL || strstr(code, "\"T\"") != NULL || strstr(code, "dT") != NULL;
     bool has_day = false, has_hour = false;
@@ -169,6 +170,7 @@ static uint8_t workbook_format_of(const char *code) {
             code = strchr(code + 1, *code == '[' ? ']' : '"');
         if (code == NULL) break;
     }
+    if (book->is_as_stored) return has_day ? WORKBOOK_AS_DATE : 0;
     if (!has_day) return has_hour ? WORKBOOK_AS_TIME : 0;
     return !has_hour ? WORKBOOK_AS_DATE : has_t ? WORKBOOK_AS_CLOCK_AFTER_T : WORKBOOK_AS_CLOCK;
 }
@@ -183,6 +185,9 @@ static void workbook_know_formats(struct workbook *book) {
                  {77, 77, WORKBOOK_AS_CLOCK}, {81, 81, WORKBOOK_AS_DATE}};
     for (size_t i = 0; i < sizeof known / sizeof *known; i++)
         memset(book->formats + known[i].first, known[i].shown, known[i].last - known[i].first + 1u);
+    if (!book->is_as_stored) return;
+    memset(book->formats + 18, 0, UINT8_MAX);
+    book->formats[22] = WORKBOOK_AS_DATE;
 }
 
 static bool workbook_says(const char **attributes, const char *name, const char *words) {
@@ -199,7 +204,7 @@ static void workbook_open_setting(struct workbook *book, const char *name, const
     if (workbook_is(name, "workbookPr")) book->is_1904 |= workbook_says(attributes, "date1904", "1 true");
     if (workbook_is(name, "calcPr")) book->is_uncomputed |= workbook_says(attributes, "fullCalcOnLoad", "1 true");
     if (workbook_is(name, "numFmt"))
-        book->formats[format] = workbook_format_of(workbook_attribute(attributes, "formatCode"));
+        book->formats[format] = workbook_format_of(book, workbook_attribute(attributes, "formatCode"));
     if (workbook_is(name, "cellXfs")) book->is_in_styles = true;
     if (workbook_is(name, "xf") && book->is_in_styles && book->styles_count < WORKBOOK_STYLES_MAX)
         book->styles[book->styles_count++] = book->formats[format];
@@ -256,7 +261,7 @@ static void workbook_merge(struct workbook *book, const char **attributes) {
     struct slice last = slice_of_text(workbook_attribute(attributes, "ref")), first = scan_until(&last, ":");
     struct workbook_cell corner = {.column = workbook_take_column(&first)};
     corner.row = workbook_number(first);
-    if (book->count == book->first) return;
+    if (book->count == book->first || book->is_as_stored) return;
     struct workbook_cell *cell =
         bsearch(&corner, book->cells + book->first, book->count - book->first, sizeof corner, workbook_compare_cells);
     if (cell != NULL && workbook_take_column(&last) > 0 && workbook_number(last) <= WORKBOOK_ROWS_MAX)
@@ -275,7 +280,7 @@ static void workbook_show_moment(struct workbook *book, double days, char *ret_t
     struct tm day;
     const time_t time_s =
         llround((days - (book->is_1904 ? WORKBOOK_UNIX_DAY_1904 : WORKBOOK_UNIX_DAY)) * WORKBOOK_DAY_S);
-    const bool is_time = days < 1 && (days > 0 || book->style == WORKBOOK_AS_TIME),
+    const bool is_time = !book->is_as_stored && days < 1 && (days > 0 || book->style == WORKBOOK_AS_TIME),
                has_t = book->style == WORKBOOK_AS_CLOCK_AFTER_T;
     const bool is_midnight = time_s % WORKBOOK_DAY_S == 0 && !is_time && !has_t;
     if (is_midnight && book->style == WORKBOOK_AS_CLOCK) book->cell.clock_bytes = sizeof " 00:00:00" - 1;
@@ -314,7 +319,7 @@ static struct workbook_text workbook_show_number(struct workbook *book, struct w
         workbook_show_moment(book, number, text, sizeof text);
     } else if (number == floor(number) && number >= 0 && number < 1e15) {
         (void)snprintf(text, sizeof text, "%0*.0f", book->style < WORKBOOK_AS_DATE ? book->style : 0, number);
-    } else {
+    } else if (!book->is_as_stored) {
         workbook_show_shortest(digits, number, text, sizeof text);
     }
     workbook_append(book, text, strlen(text));
@@ -326,7 +331,7 @@ static struct workbook_text workbook_show_number(struct workbook *book, struct w
 
 /* A writer that computes nothing stores no result, or 0. Only a computed text can be empty. */
 static bool workbook_is_uncomputed(const struct workbook *book, struct workbook_text result) {
-    if (!book->has_formula) return false;
+    if (!book->has_formula || book->is_as_stored) return false;
     if (result.bytes == 0) return book->type != WORKBOOK_STRING || !book->has_result || book->is_uncomputed;
     return book->is_uncomputed && book->type == WORKBOOK_NUMBER && result.bytes == 1 && book->texts[result.at] == '0';
 }
@@ -363,7 +368,8 @@ static void workbook_close_cell(struct workbook *book) {
 /* Of a cell that has both a value and a text of its own, the text is shown. */
 static void workbook_open_value(struct workbook *book, const char *name) {
     const bool is_text = workbook_is(name, "t");
-    if (is_text && !book->is_inline && book->depth > WORKBOOK_CELL_DEPTH + 1 && book->cell.row > 0) {
+    if (is_text && !book->is_inline && !book->is_as_stored && book->depth > WORKBOOK_CELL_DEPTH + 1 &&
+        book->cell.row > 0) {
         book->bytes = book->cell.text.at;
         book->type = WORKBOOK_STRING;
         book->is_inline = true;
@@ -515,7 +521,7 @@ static enum status workbook_read_cells(struct workbook *book, const char *wanted
                ? STATUS_OK
                : blame_line(
                      book->blame, 0, STATUS_TOO_MANY,
-                     "the workbook has %u filled sheets (%s); save the one to read by itself, or hide the others",
+                     "the workbook has %u filled sheets (%s); hide the others, or name one as \"sheet\" in a --layout",
                      filled, names.text);
 }
 
@@ -584,7 +590,7 @@ static enum status workbook_write(struct workbook *book, char **ret_text, size_t
     return STATUS_OK;
 }
 
-enum status workbook_read(struct slice file, const char *sheet, char **ret_text, size_t *ret_bytes,
+enum status workbook_read(struct slice file, const char *sheet, bool is_as_stored, char **ret_text, size_t *ret_bytes,
                           struct blame *ret_blame) {
     if (file.bytes < 4 || memcmp(file.data, "PK\x03\x04", 4) != 0) return STATUS_NOT_FOUND;
     zip_source_t *source = zip_source_buffer_create(file.data, file.bytes, 0, NULL);
@@ -592,6 +598,7 @@ enum status workbook_read(struct slice file, const char *sheet, char **ret_text,
     CHECK(source != NULL && book != NULL);
     book->archive = zip_open_from_source(source, ZIP_RDONLY, NULL);
     book->blame = ret_blame;
+    book->is_as_stored = is_as_stored;
     book->parts = json_object();
     book->sheets = json_object();
     book->hidden = json_object();
