@@ -48,8 +48,9 @@ static char *fuzz_layouts_read(struct slice text, struct slice pinned, struct fu
                                  ? upload_from_csv(copy, text.bytes, &reading, &upload, &blame)
                                  : upload_from_json(copy, text.bytes, &reading, &upload, &blame);
         if (status == STATUS_OK) status = proposal_check_classes(layouts, &odd, &blame);
-        json_t *json = status == STATUS_OK ? layouts_save(layouts, &guide, NULL) : NULL;
-        saved = json_dumps(json, 0);
+        json_t *json = layouts_save(layouts, &guide, status == STATUS_OK ? NULL : blame.text);
+        require(json != NULL);
+        saved = status == STATUS_OK ? json_dumps(json, 0) : NULL;
         json_decref(json);
         json_decref(topic);
         upload_free(&upload);

@@ -170,6 +170,19 @@ class Checks(Files):
         self.write("a", [("id", "ann", "bob", "final_label"), *((s, it, it, it) for s, it in self.truth.items())])
         self.assertIn("--column ignore=final_label", self.call("combine a").stderr)
 
+    def test_one_odd_cell_changes_no_class_in_silence(self) -> None:
+        for odd, warning in ("CAT", 'will say "CAT", although more labels say "cat"'), ("\uff43at", "class of its own"):
+            self.write("a", [("id", "prediction"), *self.truth.items(), ("x", odd)])
+            self.assertIn(warning, self.call(JURY).stderr)
+
+    def test_a_file_without_ids_matches_itself_as_answers(self) -> None:
+        rows = [(f"Read {s}.", it, it) for s, it in self.truth.items()]
+        for name in "a", "truth":
+            self.write(name, [("text", "prediction", "truth"), *rows])
+        self.assertEqual(self.outcomes(f"spot-check a {CHECK}"), {f"row {i}": it[1] for i, it in enumerate(rows, 1)})
+        self.write("truth", [("text", "prediction", "truth"), *rows[::-1]])
+        self.refuses(f"spot-check a {CHECK}", "another order")
+
     def test_other_doubts_name_their_option(self) -> None:
         self.write("truth", [("id", "truth"), ("x", 1), ("y", 0)])
         self.write("graded", [("id", "label", "verified"), ("x", "cat", True), ("y", "dog", False)])

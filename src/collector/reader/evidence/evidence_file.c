@@ -297,7 +297,7 @@ static bool evidence_names_controls(const struct upload_reading *reading) {
     const struct column control = {slice_of_text("from_name"), 0};
     for (uint32_t r = 0; reading->votes_on == NULL && r < reading->guide->choices.count; r++)
         if (column_is(control, reading->guide->choices.list[r].left)) return true;
-    return scan_is(layouts_role_in_votes(reading->layouts, "from_name"), "subject");
+    return scan_is(layouts_role_in_votes(reading->layouts, control.name), "subject");
 }
 
 /* A path to the votes or numbers overrides what a format would give. */

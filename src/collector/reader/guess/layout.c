@@ -4,6 +4,7 @@
 
 #include "reader/evidence/vote.h"
 #include "reader/guess/survey.h"
+#include "reader/layout/layouts.h"
 #include "text/scan.h"
 #include "text/words.h"
 
@@ -61,6 +62,12 @@ static enum status layout_find_subject(struct evidence_row *row, const struct up
     }
     bool is_sure = rivals == 0 && best != SUBJECT_DISTINCT;
     if (best == SUBJECT_NONE || (!is_sure && (reading->is_alone || reading->topic == NULL))) return STATUS_OK;
+    /* Where the members' rows go by their places beside this very column, so do the answers'. */
+    const struct dictionary_entry *first = reading->checked != NULL ? dictionary_next(reading->checked, NULL) : NULL;
+    struct slice place = first != NULL ? dictionary_text(first) : slice_of_text("");
+    if (!is_sure && scan_prefix(&place, "row ") &&
+        scan_is(layouts_role_in_votes(reading->layouts, row->record->columns[found].name), "remark"))
+        return STATUS_OK;
     if (!is_sure && (rivals > 0 || found > 0))
         return layout_refuse(row, found, "may name the subjects; if it does, add", COLUMN_SUBJECT, ret_blame);
     layout_assign(row, found, COLUMN_SUBJECT);

@@ -19,6 +19,7 @@ struct proposal_review *proposal_open(void) {
     CHECK(proposal != NULL);
     proposal->warnings = json_array();
     proposal->heads = json_object();
+    proposal->spellings = json_object();
     return proposal;
 }
 
@@ -27,6 +28,7 @@ void proposal_close(struct proposal_review *proposal) {
     for (uint32_t i = 0; i < proposal->orders_count; i++) proposal_free_order(proposal->orders[i]);
     json_decref(proposal->warnings);
     json_decref(proposal->heads);
+    json_decref(proposal->spellings);
     dictionary_free(&proposal->answers);
     dictionary_free(&proposal->words);
     free(proposal->files);
@@ -142,7 +144,9 @@ static void proposal_warn_of_exports(const struct evidence_row *row, const struc
     if (row->number > 0) return;
     if (reading->wants_answers && !is_told && id != LAYOUT_NONE && row->record->columns[id].number == 0 &&
         scan_is(row->record->columns[id].name, "id") && exports_is_of_studio(row->record) &&
-        layouts_role_in_votes(reading->layouts, "annotation_id completed_by").bytes == 0)
+        layouts_role_in_votes(reading->layouts, slice_of_text("annotation_id")).bytes +
+                layouts_role_in_votes(reading->layouts, slice_of_text("completed_by")).bytes ==
+            0)
         proposal_warn(
             reading->layouts->proposal,
             json_sprintf(
@@ -196,6 +200,8 @@ enum status proposal_check_columns(struct evidence_row *row, const struct upload
     if (reading->layouts == NULL) return STATUS_OK;
     struct proposal_review *proposal = reading->layouts->proposal;
     if (proposal->doubts_classes) TRY(proposal_check_counts(row, ret_blame));
+    if (proposal->doubts_classes && !reading->wants_answers && row->number == 0)
+        proposal_hear_spellings(proposal, row);
     if (proposal->file.line == 0) proposal->file.line = row->record->line;
     proposal->file.has_scores |= row->layout.shape != LAYOUT_LABELS;
     proposal->has_usual_pair = vote_has_synonyms(row->terms.hypotheses);

@@ -31,6 +31,7 @@ struct proposal_file {
 struct proposal_review {
     bool doubts_classes, has_usual_pair, keeps_digits, answers_name_classes;
     json_t *warnings, *heads;
+    json_t *spellings;                 /* how often each label has come in the members' first rows */
     struct proposal_file *files, file; /* the earlier ones, and the one that is being read */
     size_t count;
     uint64_t votes;
@@ -101,6 +102,7 @@ enum status proposal_check_words(struct layouts *layouts, size_t members, const 
                                  struct blame *ret_blame) MUST_USE;
 
 /* proposal_names.c. */
+void proposal_hear_spellings(struct proposal_review *proposal, const struct evidence_row *row);
 enum status proposal_check_names(struct layouts *layouts, size_t members, const char **ret_file,
                                  struct blame *ret_blame) MUST_USE;
 

@@ -343,13 +343,13 @@ bool layouts_have_file(const struct layouts *layouts, const char *name, bool is_
     return false;
 }
 
-struct slice layouts_role_in_votes(const struct layouts *layouts, const char *column) {
+struct slice layouts_role_in_votes(const struct layouts *layouts, struct slice column) {
     for (size_t f = 0; layouts != NULL && f < json_array_size(layouts->files); f++) {
         const json_t *layout = json_array_get(json_object_get(json_array_get(layouts->files, f), "layouts"), 0),
                      *json;
         size_t c;
         json_array_foreach(json_object_get(layout, "columns"), c, json) {
-            if (!layouts_holds_answers(layout) && scan_is(layout_text(json, "name"), column))
+            if (!layouts_holds_answers(layout) && slice_equal(layout_text(json, "name"), column))
                 return layout_text(json, "role");
         }
     }

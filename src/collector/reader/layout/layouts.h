@@ -66,7 +66,7 @@ void layouts_note_vote(const struct evidence_row *row, const struct upload_readi
                        const struct prediction *prediction);
 void layouts_note_abstention(const struct upload_reading *reading, struct slice word);
 /* The role of a column in the files of votes that were read so far; empty if none has it. */
-struct slice layouts_role_in_votes(const struct layouts *layouts, const char *column);
+struct slice layouts_role_in_votes(const struct layouts *layouts, struct slice column);
 /* Whether an array has this text, in any case of letters. */
 bool layouts_lists(const json_t *texts, struct slice text);
 /* Any bytes as a text, with '?' for what JSON can't hold. */
