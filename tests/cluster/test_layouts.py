@@ -392,6 +392,16 @@ class Pinning(Files):
             )
             self.assertIn("2 votes: 1 for cat, 1 withheld", self.call("spot-check a --layout pinned --dry-run").stderr)
 
+    def test_a_draft_has_each_sheet(self) -> None:
+        votes: list[list[object]] = [["id", "prediction"], *map(list, self.truth.items())]
+        (self.folder / "a").write_bytes(workbook([["id", "note"], ["x", "old"]], [], votes))
+        self.refuses(f"{JURY} --save-layout saved", "a: .*2 filled sheets")
+        self.refuses(f"{JURY} --layout saved", 'a: --layout names both its sheets "Sheet1" and "Sheet3"')
+        draft = self.saved()
+        del draft["layouts"][0]
+        (self.folder / "saved").write_text(json.dumps(draft))
+        self.assertEqual(self.outcomes_of(f"{JURY} --layout saved"), self.truth)
+
     def test_a_layout_names_a_sheet(self) -> None:
         votes: list[list[object]] = [["id", "prediction"], *map(list, self.truth.items())]
         self.call(f"spot-check a {CHECK} --save-layout saved")

@@ -357,7 +357,8 @@ static int fit_work(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_ONE_IN, ONE_IN_MIN, ONE_IN_MAX, 0, &one_in);
     if (code == COMMAND_DONE) code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
     if (code == COMMAND_DONE) code = layout_options_begin(&run);
-    if (code == COMMAND_DONE) code = engine_exit(&run, input_load(&run.importer, invocation->arguments[0], &first));
+    if (code == COMMAND_DONE)
+        code = layout_options_refuse(&run, input_load(&run.importer, invocation->arguments[0], &first));
     if (code != COMMAND_DONE) return code;
     const bool is_certified = option_given(invocation, OPTION_GENESIS) || certified_is_named(&first);
     const struct fit_odds_wish wish = {

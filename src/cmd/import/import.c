@@ -373,7 +373,7 @@ static int import_load(struct import *import) {
         if (code != COMMAND_DONE) return code;
     }
     if (strcmp(place, "-") != 0 || import_wants_reports(import) || option_given(import->invocation, OPTION_STRICT))
-        return engine_exit(&import->run, input_load(&import->run.importer, place, &import->input));
+        return layout_options_refuse(&import->run, input_load(&import->run.importer, place, &import->input));
     return engine_exit(&import->run, pipe_load(&import->run.importer, &import->input, &import->is_followed));
 }
 

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
+#include "cmd/client/evidence.h"
 #include "cmd/options.h"
 #include "import/jury/layout_notes.h"
 #include "text/stream.h"
@@ -80,11 +81,14 @@ int layout_options_refuse(struct engine_run *run, enum status status) {
     const struct invocation *invocation = run->invocation;
     const struct importer *importer = &run->importer;
     const char *path = option_named(invocation, "save-layout");
-    if (path == NULL || importer->layouts == NULL || status == STATUS_USAGE) return engine_exit(run, status);
+    if (status == STATUS_OK || path == NULL || importer->layouts == NULL || status == STATUS_USAGE)
+        return engine_exit(run, status);
+    json_t *hypotheses = evidence_list(option_named(invocation, "hypotheses"), ',');
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
-        layouts_draft(importer, invocation->arguments[i], false);
-    layouts_draft(importer, option_named(invocation, "known"), false);
-    layouts_draft(importer, option_named(invocation, "answers"), true);
+        layouts_draft(importer, invocation->arguments[i], hypotheses, false);
+    layouts_draft(importer, option_named(invocation, "known"), hypotheses, false);
+    layouts_draft(importer, option_named(invocation, "answers"), hypotheses, true);
+    json_decref(hypotheses);
     json_t *draft = layouts_save(importer->layouts, &importer->guide, importer->error.text);
     if (json_array_size(json_object_get(draft, "layouts")) > 0 &&
         layout_options_write(json_incref(draft)) == COMMAND_DONE)

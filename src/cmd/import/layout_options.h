@@ -20,7 +20,7 @@
 int layout_options_begin(struct engine_run *run);
 /* After the files are read, with what that came to: saves the layouts or a draft, and in a dry run shows them, also those that were refused. */
 int layout_options_finish(struct engine_run *run, enum status status);
-/* Only the refusal, before which it saves a draft. */
+/* Only the refusal, if it is one, before which it saves a draft. */
 int layout_options_refuse(struct engine_run *run, enum status status);
 /* Only the saving. */
 int layout_options_save(struct engine_run *run);

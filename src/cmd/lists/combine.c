@@ -256,7 +256,8 @@ static int combine_work(const struct invocation *invocation) {
     int code = option_word(invocation, COMBINE_KIND, kinds, kinds[0], &unused);
     if (code == COMMAND_DONE) code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
     if (code == COMMAND_DONE) code = layout_options_begin(&run);
-    if (code == COMMAND_DONE) code = engine_exit(&run, input_load(&run.importer, invocation->arguments[0], &first));
+    if (code == COMMAND_DONE)
+        code = layout_options_refuse(&run, input_load(&run.importer, invocation->arguments[0], &first));
     if (code != COMMAND_DONE) return code;
     const struct combine_kind *kind = combine_find_kind(&run, &first);
     bool has_terms = option_given(invocation, COMBINE_TERMS);

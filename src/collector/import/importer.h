@@ -38,8 +38,11 @@ struct importer {
     bool reads_workbooks;    /* not for lists, whose colours, notes and footers may say what no cell does */
     struct guide guide;      /* for every file that is read */
     struct layouts *layouts; /* for every file of votes (reader/layout/layouts.h); may be NULL */
-    bool has_read_workbook;  /* of votes or answers */
-    uint64_t choices_met;    /* a bit for each of the guide's choices of rows whose column some file has had */
+    /* For a draft of layouts; both may be NULL. The sheet to read, and an array that gets those of a workbook which has several. */
+    const char *sheet;
+    json_t *sheets;
+    bool has_read_workbook; /* of votes or answers */
+    uint64_t choices_met;   /* a bit for each of the guide's choices of rows whose column some file has had */
     struct import_error error;
 };
 

@@ -83,14 +83,21 @@ static enum status input_read_workbook(const struct importer *importer, struct i
         if (found != NULL)
             status = blame_line(
                 ret_blame, 0, STATUS_CONFLICT,
-                "--layout names both its sheets \"%.100s\" and \"%.100s\"; put the file's name under \"files\" in one layout",
+                "--layout names both its sheets \"%.100s\" and \"%.100s\"; delete one layout, or put the file's name under \"files\" only in the other",
                 found, name);
         found = name;
     }
     json_decref(sheets);
-    if (status == STATUS_MISSING)
-        status =
-            found != NULL ? STATUS_OK : workbook_read(file, NULL, is_as_stored, ret_text, &input->bytes, ret_blame);
+    if (status == STATUS_MISSING && found != NULL) status = STATUS_OK;
+    if (status == STATUS_MISSING) {
+        found = importer->sheet;
+        status = workbook_read(file, found, is_as_stored, ret_text, &input->bytes, ret_blame);
+    }
+    if (status == STATUS_TOO_MANY && importer->sheets != NULL) {
+        sheets = workbook_list_sheets(file);
+        MUST(json_array_extend(importer->sheets, sheets));
+        json_decref(sheets);
+    }
     if (status == STATUS_OK) input->sheet = found != NULL ? found : "";
     if (status != STATUS_OK) free(*ret_text);
     return status;

@@ -16,8 +16,8 @@ void layouts_meet(struct importer *importer, const struct input *input);
 enum status layouts_conclude(struct importer *importer, enum status status) MUST_USE;
 void layouts_print_warnings(const struct importer *importer);
 
-/* After a refusal: gives the draft a layout for this file too, if it has none. Nothing is said, and the error stays. */
-void layouts_draft(const struct importer *importer, const char *place, bool is_answers);
+/* After a refusal: gives the draft a layout for this file too, if it has none. Nothing is said, and the error stays. `hypotheses` may be NULL. */
+void layouts_draft(const struct importer *importer, const char *place, const json_t *hypotheses, bool is_answers);
 
 /* For a dry run: each file's layout and first rows. */
 void layouts_print(const struct layouts *layouts, FILE *out);

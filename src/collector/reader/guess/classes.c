@@ -15,6 +15,7 @@ enum { CLASSES_ONE_HOT_ROWS = 8 };
 
 /* Of several spellings the first in the alphabet stays, whichever came first. One too many is kept, to be refused. */
 static void classes_add_word(json_t *words, struct slice word) {
+    if (word.bytes > 0 && memchr(word.data, '\0', word.bytes) != NULL) return;
     json_t *text = json_stringn((const char *)word.data, vote_whole(word).bytes);
     uint32_t at = vote_find_name(words, word);
     if (text == NULL) return;

@@ -289,7 +289,7 @@ void layouts_begin_file(const struct upload_reading *reading) {
     struct layouts *layouts = reading->layouts;
     if (layouts == NULL) return;
     json_t *name = layouts_text(slice_of_text(reading->name));
-    if (reading->wants_answers || !json_equal(name, layouts_of_last(layouts, "file"))) {
+    if (reading->wants_answers || reading->sheet != NULL || !json_equal(name, layouts_of_last(layouts, "file"))) {
         MUST(json_array_append_new(layouts->files, json_pack("{s:O,s:[],s:[]}", "file", name, "layouts", "votes")));
         layouts->shown = layouts->shown_row = 0;
     }

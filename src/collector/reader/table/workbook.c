@@ -521,7 +521,7 @@ static enum status workbook_read_cells(struct workbook *book, const char *wanted
                ? STATUS_OK
                : blame_line(
                      book->blame, 0, STATUS_TOO_MANY,
-                     "the workbook has %u filled sheets (%s); hide the others, or name one as \"sheet\" in a --layout",
+                     "the workbook has %u filled sheets (%s); hide the others, or name one as \"sheet\" in a --layout, which --save-layout drafts",
                      filled, names.text);
 }
 
@@ -590,24 +590,27 @@ static enum status workbook_write(struct workbook *book, char **ret_text, size_t
     return STATUS_OK;
 }
 
-enum status workbook_read(struct slice file, const char *sheet, bool is_as_stored, char **ret_text, size_t *ret_bytes,
-                          struct blame *ret_blame) {
-    if (file.bytes < 4 || memcmp(file.data, "PK\x03\x04", 4) != 0) return STATUS_NOT_FOUND;
+/* NULL if the file is no ZIP archive. */
+static struct workbook *workbook_open(struct slice file, struct blame *ret_blame) {
+    if (file.bytes < 4 || memcmp(file.data, "PK\x03\x04", 4) != 0) return NULL;
     zip_source_t *source = zip_source_buffer_create(file.data, file.bytes, 0, NULL);
     struct workbook *book = calloc(1, sizeof *book);
     CHECK(source != NULL && book != NULL);
     book->archive = zip_open_from_source(source, ZIP_RDONLY, NULL);
+    if (book->archive == NULL) {
+        zip_source_free(source);
+        free(book);
+        return NULL;
+    }
     book->blame = ret_blame;
-    book->is_as_stored = is_as_stored;
     book->parts = json_object();
     book->sheets = json_object();
     book->hidden = json_object();
-    enum status status = book->archive != NULL ? workbook_read_cells(book, sheet) : STATUS_NOT_FOUND;
-    if (status == STATUS_OK && book->count > 0) status = workbook_write(book, ret_text, ret_bytes);
-    if (book->archive != NULL)
-        zip_discard(book->archive);
-    else
-        zip_source_free(source);
+    return book;
+}
+
+static void workbook_close(struct workbook *book) {
+    zip_discard(book->archive);
     json_decref(book->parts);
     json_decref(book->sheets);
     json_decref(book->hidden);
@@ -615,5 +618,27 @@ enum status workbook_read(struct slice file, const char *sheet, bool is_as_store
     free(book->shared);
     free(book->cells);
     free(book);
+}
+
+enum status workbook_read(struct slice file, const char *sheet, bool is_as_stored, char **ret_text, size_t *ret_bytes,
+                          struct blame *ret_blame) {
+    struct workbook *book = workbook_open(file, ret_blame);
+    if (book == NULL) return STATUS_NOT_FOUND;
+    book->is_as_stored = is_as_stored;
+    enum status status = workbook_read_cells(book, sheet);
+    if (status == STATUS_OK && book->count > 0) status = workbook_write(book, ret_text, ret_bytes);
+    workbook_close(book);
     return status;
+}
+
+json_t *workbook_list_sheets(struct slice file) {
+    struct blame unused;
+    struct workbook *book = workbook_open(file, &unused);
+    json_t *names = json_array();
+    if (book == NULL) return names;
+    for (void *at = workbook_read_main(book) == STATUS_OK ? json_object_iter(book->sheets) : NULL; at != NULL;
+         at = json_object_iter_next(book->sheets, at))
+        MUST(json_array_append(names, json_object_iter_value(at)));
+    workbook_close(book);
+    return names;
 }

@@ -5,6 +5,8 @@
 #ifndef READER_WORKBOOK_H
 #define READER_WORKBOOK_H
 
+#include <jansson.h>
+
 #include "reader/tokens.h"
 
 /* Reads the sheet of this name, whatever its case; if it is NULL, the only filled one that is not hidden. The caller frees the text.
@@ -13,5 +15,7 @@
  * or STATUS_TOO_LARGE if its parts together, or the table, are larger than TOKENS_BYTES_MAX. */
 enum status workbook_read(struct slice file, const char *sheet, bool is_as_stored, char **ret_text, size_t *ret_bytes,
                           struct blame *ret_blame) MUST_USE;
+/* The names of its sheets that are not hidden, as a new array; empty if it is no workbook. */
+json_t *workbook_list_sheets(struct slice file);
 
 #endif
