@@ -37,6 +37,8 @@ class InAGroup(Batch):
         self.refuses("--draw auto --show none.csv", "no spot check was opened")
         self.refuses("--draw auto --one-in 5", "the group fixes the terms", 2)
         self.assertIn("has answers", self.call("--draw auto -o truth.csv", 1))
+        self.write("old.csv", [["subject", "status", "outcome", "one_in"], ["a", "undecided", "fraud", 3]])
+        self.assertIn("typed in", self.call("--draw auto --web -o old.csv", 1))
         self.assertIsNone(jury.checker.get(jury.path)["open"])
         said = self.call("--draw auto --show texts.csv -o s.csv")
         head, first, *rows = sheet = self.answered("s.csv")

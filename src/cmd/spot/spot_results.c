@@ -46,8 +46,8 @@ enum status spot_spare_file(struct spot_job *job, const char *path, const char *
 enum status spot_spare_answers(struct spot_job *job) {
     for (int file = 0; file < SPOT_FILE_SAMPLE; file++) {
         TRY(spot_spare_file(job, job->paths.of[file], spot_option_of(file)));
-        /* An older table is held against the new one, once that is decided. */
-        if (file != SPOT_FILE_OUTPUT || spot_only_draws(job->run.invocation))
+        /* An older table is held against the new one, once that is decided. A check that is yet to be opened has none. */
+        if (file != SPOT_FILE_OUTPUT || spot_only_draws(job->run.invocation) || job->draw == NULL)
             TRY(spot_spare_labels(job, job->paths.of[file], spot_option_of(file), NULL));
     }
     return STATUS_OK;
