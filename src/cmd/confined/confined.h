@@ -25,7 +25,7 @@ enum confined_kind {
     CONFINED_PAST_OPEN,
     CONFINED_PAST_REMOVE,
     CONFINED_SIGHTINGS,  /* cmd/report/listener.h */
-    CONFINED_SPOT_CHECK, /* cmd/spot/spot_parent.h */
+    CONFINED_SPOT_CHECK, /* cmd/spot/parent/spot_parent.h */
     /* From the parent. */
     CONFINED_ANSWER,
     CONFINED_PROGRESS,

@@ -12,7 +12,7 @@
 #include "cmd/command.h"
 #include "cmd/group/moving.h"
 #include "cmd/options.h"
-#include "cmd/spot/lapse.h"
+#include "cmd/spot/group/lapse.h"
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "text/fields.h"

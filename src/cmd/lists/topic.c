@@ -10,7 +10,7 @@
 #include "cmd/options.h"
 #include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
-#include "cmd/spot/lapse.h"
+#include "cmd/spot/group/lapse.h"
 #include "cmd/terminal/screen.h"
 #include "home/owner.h"
 #include "text/fields.h"

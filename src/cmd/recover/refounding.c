@@ -7,7 +7,7 @@
 #include "cmd/options.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/snapshot_case.h"
-#include "cmd/spot/lapse.h"
+#include "cmd/spot/group/lapse.h"
 #include "cmd/terminal/screen.h"
 #include "recovery/refound.h"
 

@@ -10,7 +10,7 @@
 #include "cmd/recover/copying.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/signs.h"
-#include "cmd/spot/lapse.h"
+#include "cmd/spot/group/lapse.h"
 #include "cmd/terminal/screen.h"
 #include "home/directory.h"
 #include "home/interrupt.h"

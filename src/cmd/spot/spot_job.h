@@ -7,7 +7,7 @@
 #include "arrays/figures.h"
 #include "cmd/import/engine.h"
 #include "cmd/options.h"
-#include "cmd/spot/spot_parent.h"
+#include "cmd/spot/parent/spot_parent.h"
 #include "import/jury/certified.h"
 #include "import/jury/sample_sheet.h"
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/spot/spot_claims.h"
+#include "cmd/spot/page/spot_claims.h"
 
 static void tab_that_is_silent_loses_its_case_and_does_not_take_it_back(void **state) {
     struct spot_claims claims = {.now_ms = 5};

@@ -1,4 +1,4 @@
-#include "cmd/spot/spot_claims.h"
+#include "cmd/spot/page/spot_claims.h"
 
 static bool spot_claims_is_of_other(const struct spot_claims *claims, const struct spot_claim *claim, uint64_t tab) {
     return claim->until_ms > claims->now_ms && claim->tab != tab;

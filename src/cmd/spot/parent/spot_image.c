@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cmd/spot/spot_server.h"
+#include "cmd/spot/parent/spot_server.h"
 
 /* Step by step, so that a link that has appeared since the path was resolved leads nowhere. */
 static int spot_image_descend(const char *folder, char *path) {

@@ -1,4 +1,4 @@
-/* A spot check's reports (cmd/spot/spot_report.c) for people, each on one screen. */
+/* A spot check's reports (cmd/spot/outputs/spot_report.c) for people, each on one screen. */
 #include <math.h>
 
 #include "cmd/spot/spot_job.h"

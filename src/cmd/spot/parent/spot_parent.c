@@ -1,4 +1,4 @@
-#include "cmd/spot/spot_parent.h"
+#include "cmd/spot/parent/spot_parent.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 /* The images that the page can't show, named before anybody labels. A drawn case can't be skipped, so a gap that is found halfway costs the
- * sample. Only the parent may open an image (cmd/spot/spot_parent.h), so it is asked, for many at a time. */
+ * sample. Only the parent may open an image (cmd/spot/parent/spot_parent.h), so it is asked, for many at a time. */
 #include <limits.h>
 
 #include "cmd/spot/spot_job.h"

@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/client/client.h"
-#include "cmd/spot/spot_claims.h"
+#include "cmd/spot/page/spot_claims.h"
 #include "cmd/spot/spot_job.h"
 #include "conformal/lottery.h"
 #include "import/jury/known.h"

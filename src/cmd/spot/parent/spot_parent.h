@@ -6,7 +6,7 @@
 #include <limits.h>
 
 #include "cmd/command.h"
-#include "cmd/spot/spot_server.h"
+#include "cmd/spot/parent/spot_server.h"
 
 enum spot_file {
     SPOT_FILE_OUTPUT,

@@ -1,4 +1,4 @@
-#include "cmd/spot/spot_server.h"
+#include "cmd/spot/parent/spot_server.h"
 
 #include <arpa/inet.h>
 #include <microhttpd.h>

@@ -1,4 +1,4 @@
-#include "cmd/spot/lapse.h"
+#include "cmd/spot/group/lapse.h"
 
 #include <inttypes.h>
 #include <stdio.h>
