@@ -59,10 +59,16 @@ cmd_library_sources = files(
   # Measure a jury's judges.
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_odds.c', 'fit/fit_odds_view.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Decide a batch of cases by a checked sample.
-  'spot/group/lapse.c', 'spot/spot_check.c', 'spot/outputs/spot_jury.c', 'spot/spot_options.c', 'spot/outputs/spot_report.c', 'spot/outputs/spot_results.c',
-  'spot/draw/spot_draw.c', 'spot/outputs/spot_view.c', 'spot/votes/spot_votes.c', 'spot/group/spot_group.c', 'spot/group/spot_member.c',
-  'spot/answers/spot_answers.c', 'spot/page/spot_desk.c', 'spot/parent/spot_image.c', 'spot/parent/spot_parent.c', 'spot/table/spot_reviews.c', 'spot/parent/spot_server.c',
-  'spot/page/spot_claims.c', 'spot/draw/spot_earlier.c', 'spot/page/spot_lookup.c', 'spot/page/spot_pictures.c', 'spot/table/spot_typed.c',
+  'spot/spot_check.c', 'spot/spot_options.c', 'spot/spot_session.c',
+  'spot/parent/spot_image.c', 'spot/parent/spot_parent.c', 'spot/parent/spot_server.c',
+  'spot/votes/spot_votes.c',
+  'spot/draw/spot_draw.c', 'spot/draw/spot_earlier.c', 'spot/draw/spot_sheet.c',
+  'spot/answers/spot_answers.c', 'spot/answers/spot_lacking.c',
+  'spot/group/lapse.c', 'spot/group/spot_group.c', 'spot/group/spot_member.c',
+  'spot/table/spot_reviews.c', 'spot/table/spot_table.c', 'spot/table/spot_typed.c',
+  'spot/outputs/spot_figures.c', 'spot/outputs/spot_jury.c', 'spot/outputs/spot_report.c', 'spot/outputs/spot_results.c',
+  'spot/outputs/spot_spare.c', 'spot/outputs/spot_view.c',
+  'spot/page/spot_claims.c', 'spot/page/spot_desk.c', 'spot/page/spot_lookup.c', 'spot/page/spot_pictures.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/group_continue.c', 'recover/log.c',
   'recover/refounding.c', 'recover/restore.c', 'recover/resubmit.c', 'recover/snapshot_case.c',

@@ -1,4 +1,5 @@
-/* The command line of `credimus spot-check`: its options, and which of them go together. */
+#include "cmd/spot/spot_options.h"
+
 #include <libgen.h>
 #include <sys/random.h>
 #include <sys/stat.h>
@@ -6,9 +7,9 @@
 #include "base/check.h"
 #include "cmd/import/guide_options.h"
 #include "cmd/import/layout_options.h"
-#include "cmd/spot/spot_job.h"
 #include "cmd/terminal/output.h"
 #include "text/scan.h"
+#include "wire/terms.h"
 
 enum { SPOT_ONE_IN_DEFAULT = 20, SPOT_SEED_BYTES = 16 };
 
@@ -188,14 +189,15 @@ static int spot_read_seed(const struct invocation *invocation, char ret_seed[CRE
     return COMMAND_DONE;
 }
 
-int spot_read_options(const struct invocation *invocation, struct spot_job *job) {
+int spot_read_options(const struct invocation *invocation, struct guide *guide, struct credimus_stamp *ret_stamp,
+                      struct credimus_spot_terms *ret_terms) {
     const struct {
         uint32_t option, least, most, otherwise, *number;
     } numbers[] = {
-        {SPOT_DRAW, 2, CREDIMUS_SAMPLE_MAX, 0, &job->sheet.stamp.size},
-        {SPOT_WITNESSES, 1, MEMBERS_MAX, 0, &job->sheet.stamp.witnesses},
-        {SPOT_ONE_IN, ONE_IN_MIN, ONE_IN_MAX, SPOT_ONE_IN_DEFAULT, &job->terms.one_in},
-        {SPOT_CONFIDENCE, 50, 99, 0, &job->terms.confidence},
+        {SPOT_DRAW, 2, CREDIMUS_SAMPLE_MAX, 0, &ret_stamp->size},
+        {SPOT_WITNESSES, 1, MEMBERS_MAX, 0, &ret_stamp->witnesses},
+        {SPOT_ONE_IN, ONE_IN_MIN, ONE_IN_MAX, SPOT_ONE_IN_DEFAULT, &ret_terms->one_in},
+        {SPOT_CONFIDENCE, 50, 99, 0, &ret_terms->confidence},
     };
     int code = COMMAND_DONE;
     for (size_t i = 0; i < sizeof numbers / sizeof *numbers && code == COMMAND_DONE; i++) {
@@ -205,7 +207,21 @@ int spot_read_options(const struct invocation *invocation, struct spot_job *job)
                              &number);
         *numbers[i].number = (uint32_t)number;
     }
-    job->terms.is_by_class = option_given(invocation, SPOT_BY_CLASS);
-    if (code == COMMAND_DONE) code = spot_read_seed(invocation, job->sheet.stamp.seed);
-    return code == COMMAND_DONE ? guide_options_read(invocation, SPOT_GUIDE, &job->run.importer.guide) : code;
+    ret_terms->is_by_class = option_given(invocation, SPOT_BY_CLASS);
+    if (code == COMMAND_DONE) code = spot_read_seed(invocation, ret_stamp->seed);
+    return code == COMMAND_DONE ? guide_options_read(invocation, SPOT_GUIDE, guide) : code;
+}
+
+void spot_paths_find(const struct invocation *invocation, struct spot_paths *ret_paths) {
+    static const char *const endings[] = {".sample.csv", ".review.csv", ".lock"};
+    const char *const *values = invocation->values;
+    *ret_paths = (struct spot_paths){.of = {values[SPOT_OUTPUT], values[SPOT_TO_REVIEW], values[SPOT_REPORT]}};
+    if (!option_given(invocation, SPOT_WEB) || !option_given(invocation, SPOT_OUTPUT)) return;
+    struct slice stem = slice_of_text(values[SPOT_OUTPUT]);
+    (void)scan_suffix(&stem, ".csv");
+    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++) {
+        (void)snprintf(ret_paths->own[i], sizeof ret_paths->own[i], "%.*s%s", (int)stem.bytes,
+                       (const char *)stem.data, endings[i]);
+        ret_paths->of[SPOT_FILE_SAMPLE + i] = ret_paths->own[i];
+    }
 }

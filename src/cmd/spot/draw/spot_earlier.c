@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "cmd/spot/spot_job.h"
+#include "cmd/spot/draw/spot_draw.h"
 #include "import/jury/known.h"
 #include "reader/layout/layouts.h"
 
-static bool spot_can_read_again(const struct spot_job *job) {
-    const struct invocation *invocation = job->run.invocation;
+static bool spot_can_read_again(const struct spot_sample *sample) {
+    const struct invocation *invocation = sample->session->run.invocation;
     struct stat about;
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
         if (strcmp(invocation->arguments[i], "-") == 0 || stat(invocation->arguments[i], &about) != 0 ||
@@ -17,32 +17,33 @@ static bool spot_can_read_again(const struct spot_job *job) {
     return true;
 }
 
-static void spot_forget_votes(struct spot_job *job) {
-    predictions_free(&job->predictions);
-    free(job->subjects);
-    free(job->offsets);
-    free(job->draw);
-    job->predictions = (struct predictions){0};
-    job->subjects = NULL;
-    job->offsets = NULL;
-    job->draw = NULL;
-    job->stamp[0] = '\0';
-    memset(job->members, 0, sizeof job->members);
-    (void)json_array_clear(job->names.json);
-    (void)json_array_clear(job->notes.json);
-    (void)json_array_clear(job->warnings);
-    layouts_forget(job->run.importer.layouts);
+static void spot_forget_votes(struct spot_sample *sample, struct spot_votes *votes) {
+    predictions_free(&votes->predictions);
+    free(votes->subjects);
+    free(votes->offsets);
+    free(sample->draw);
+    votes->predictions = (struct predictions){0};
+    votes->subjects = NULL;
+    votes->offsets = NULL;
+    sample->draw = NULL;
+    sample->stamp[0] = '\0';
+    memset(votes->members, 0, sizeof votes->members);
+    (void)json_array_clear(votes->names.json);
+    (void)json_array_clear(sample->session->notes.json);
+    (void)json_array_clear(sample->session->warnings);
+    layouts_forget(sample->session->run.importer.layouts);
 }
 
 /* Whether the sample's stamp fits that release's reading. */
-static bool spot_try_release(struct spot_job *job, enum reading_release release,
-                             enum status (*draw)(struct spot_job *job)) {
-    struct importer *importer = &job->run.importer;
+static bool spot_try_release(struct spot_sample *sample, struct spot_votes *votes, enum reading_release release) {
+    struct input none = {0};
+    struct importer *importer = &sample->session->run.importer;
     const struct importer before = *importer;
     importer->ports = importer_quiet_ports();
     importer->guide.release = release;
-    spot_forget_votes(job);
-    const bool fits = draw(job) == STATUS_OK || job->stamp[0] != '\0';
+    spot_forget_votes(sample, votes);
+    const bool fits = spot_draw_from_files(sample, votes, &none) == STATUS_OK || sample->stamp[0] != '\0';
+    input_free(&none);
     *importer = before;
     return fits;
 }
@@ -56,31 +57,31 @@ static enum status spot_add_way_back(struct importer *importer, enum status stat
     return status;
 }
 
-enum status spot_draw_as_drawn(struct spot_job *job, enum status (*draw)(struct spot_job *job)) {
+enum status spot_draw_as_drawn(struct spot_sample *sample, struct spot_votes *votes, struct input *ret_certificate) {
     static const char *const names[RELEASES_COUNT] = {[RELEASE_0_8] = "0.8.0", [RELEASE_0_7] = "0.7.0"};
-    struct importer *importer = &job->run.importer;
-    enum status status = draw(job);
-    if (status == STATUS_OK || job->stamp[0] != '\0' || job->sheet.count == 0 || job->minutes.predictions != NULL ||
-        job->group.certified != NULL)
+    struct importer *importer = &sample->session->run.importer;
+    enum status status = spot_draw_from_files(sample, votes, ret_certificate);
+    if (status == STATUS_OK || sample->stamp[0] != '\0' || sample->sheet.count == 0 ||
+        sample->votes->minutes.predictions != NULL)
         return status;
-    if (!spot_can_read_again(job))
+    if (!spot_can_read_again(sample))
         return spot_add_way_back(importer, status, "give plain files, so that its reading can be tried");
     enum reading_release release = RELEASE_0_8;
-    while (release < RELEASES_COUNT && !spot_try_release(job, release, draw)) release++;
-    spot_forget_votes(job);
+    while (release < RELEASES_COUNT && !spot_try_release(sample, votes, release)) release++;
+    spot_forget_votes(sample, votes);
     if (release == RELEASES_COUNT)
         return importer->has_read_workbook
                    ? spot_add_way_back(importer, status,
                                        "only that release gives its table: it has misread some cells of workbooks")
                    : status;
-    importer_note(importer, "%s fits these files only as %s has read them, so they are read again", job->sample.name,
-                  names[release]);
+    importer_note(importer, "%s fits these files only as %s has read them, so they are read again",
+                  sample->input.name, names[release]);
     importer->guide.release = release;
-    status = draw(job);
+    status = spot_draw_from_files(sample, votes, ret_certificate);
     importer->guide.release = RELEASE_LATEST;
     known_warn(
-        job->warnings,
+        sample->session->warnings,
         "the members' files are read as in %s, since %s was drawn so. The bound holds, but that reading has faults: see the changelog, and draw the next sample anew",
-        names[release], job->sample.name);
+        names[release], sample->input.name);
     return status;
 }

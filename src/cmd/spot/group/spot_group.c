@@ -1,85 +1,85 @@
-/* The sheets, the page and the report should not care who drew the sample. This lays a group's spot check out as a job: first only its
- * drawn cases, without any vote, and once it is certified, the whole table. */
+#include "cmd/spot/group/spot_group.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/spot/spot_job.h"
 #include "conformal/lottery.h"
 #include "import/jury/known.h"
 #include "publish/check_json.h"
 
-static enum status spot_group_refuse_reply(struct spot_job *job) {
-    return importer_fail(&job->run.importer, STATUS_BAD_FORMAT,
+static enum status spot_group_refuse_reply(struct spot_group *group) {
+    return importer_fail(&group->session->run.importer, STATUS_BAD_FORMAT,
                          "the member's account of this spot check can't be read");
 }
 
-enum status spot_group_take_terms(struct spot_job *job, const json_t *jury, const json_t *terms) {
+enum status spot_group_take_terms(struct spot_group *group, const json_t *jury, const json_t *terms) {
     json_t *classes = json_object_get(jury, "hypotheses");
     const long long one_in = reply_whole(terms, "one_in");
     const size_t count = json_array_size(classes);
     if (count < HYPOTHESES_MIN || count > HYPOTHESES_MAX || one_in < ONE_IN_MIN || one_in > ONE_IN_MAX)
-        return spot_group_refuse_reply(job);
-    json_decref(job->predictions.hypotheses);
-    job->predictions.hypotheses = json_incref(classes);
-    job->terms = (struct credimus_spot_terms){.one_in = (uint32_t)one_in,
-                                              .is_by_class = json_is_true(json_object_get(terms, "by_class"))};
+        return spot_group_refuse_reply(group);
+    json_decref(group->votes->predictions.hypotheses);
+    group->votes->predictions.hypotheses = json_incref(classes);
+    group->sample->terms = (struct credimus_spot_terms){
+        .one_in = (uint32_t)one_in, .is_by_class = json_is_true(json_object_get(terms, "by_class"))};
     for (size_t c = 0; c < count; c++) {
-        job->classes[c] = json_string_value(json_array_get(classes, c));
-        if (job->classes[c] == NULL) return spot_group_refuse_reply(job);
+        group->votes->classes[c] = json_string_value(json_array_get(classes, c));
+        if (group->votes->classes[c] == NULL) return spot_group_refuse_reply(group);
     }
     return STATUS_OK;
 }
 
 /* `check` is as publish/check_json.h writes it. */
-static enum status spot_group_begin(struct spot_job *job, const json_t *check) {
-    TRY(spot_group_take_terms(job, check, check));
-    job->draw = calloc(1, sizeof *job->draw);
-    CHECK(job->draw != NULL);
-    struct credimus_stamp *stamp = &job->draw->stamp;
+static enum status spot_group_begin(struct spot_group *group, const json_t *check) {
+    TRY(spot_group_take_terms(group, check, check));
+    group->sample->draw = calloc(1, sizeof *group->sample->draw);
+    CHECK(group->sample->draw != NULL);
+    struct credimus_stamp *stamp = &group->sample->draw->stamp;
     stamp->size = (uint32_t)reply_whole(check, "size");
     stamp->members = (uint32_t)json_array_size(json_object_get(check, "members"));
     if (stamp->size < 2 || stamp->size > CHECK_SAMPLE_MAX || stamp->members < 1 || stamp->members > MEMBERS_MAX)
-        return spot_group_refuse_reply(job);
+        return spot_group_refuse_reply(group);
     stamp->witnesses = quorum_minority(stamp->members) + 1;
-    job->draw->cases = (uint32_t)reply_whole(check, "cases");
+    group->sample->draw->cases = (uint32_t)reply_whole(check, "cases");
     struct hash seed;
     if (bytes_from_hex(slice_of_text(reply_text(check, "seed", "")), &seed, HASH_BYTES) != STATUS_OK)
-        return spot_group_refuse_reply(job);
+        return spot_group_refuse_reply(group);
     bytes_to_hex(seed.bytes, HASH_BYTES, stamp->seed);
-    (void)snprintf(job->stamp, sizeof job->stamp, SAMPLE_GROUP_MARK "%lld-%s", reply_whole(check, "number"),
-                   stamp->seed);
-    if (job->sheet.count == 0 || slice_equal(job->sheet.draw, slice_of_text(job->stamp))) return STATUS_OK;
-    return importer_fail(&job->run.importer, STATUS_CONFLICT,
-                         "%s is not the sample of spot check %lld of the jury %s", job->sample.name,
+    (void)snprintf(group->sample->stamp, sizeof group->sample->stamp, SAMPLE_GROUP_MARK "%lld-%s",
+                   reply_whole(check, "number"), stamp->seed);
+    if (group->sample->sheet.count == 0 ||
+        slice_equal(group->sample->sheet.draw, slice_of_text(group->sample->stamp)))
+        return STATUS_OK;
+    return importer_fail(&group->session->run.importer, STATUS_CONFLICT,
+                         "%s is not the sample of spot check %lld of the jury %s", group->sample->input.name,
                          reply_whole(check, "number"), reply_text(check, "topic", ""));
 }
 
-enum status spot_group_take_sample(struct spot_job *job, json_t *check) {
+enum status spot_group_take_sample(struct spot_group *group, json_t *check) {
     const json_t *sample = json_object_get(check, "sample");
-    struct spot_group *group = &job->group;
-    TRY(spot_group_begin(job, check));
-    const uint32_t size = job->draw->stamp.size;
-    job->subjects = malloc((size_t)size * SUBJECT_BYTES_MAX);
-    job->offsets = calloc(size + 1, sizeof *job->offsets);
-    CHECK(job->subjects != NULL && job->offsets != NULL);
+    TRY(spot_group_begin(group, check));
+    const uint32_t size = group->sample->draw->stamp.size;
+    group->votes->subjects = malloc((size_t)size * SUBJECT_BYTES_MAX);
+    group->votes->offsets = calloc(size + 1, sizeof *group->votes->offsets);
+    CHECK(group->votes->subjects != NULL && group->votes->offsets != NULL);
     for (uint32_t i = 0; i < size; i++) {
         const struct slice subject = slice_of_text(reply_text(json_array_get(sample, i), "subject", ""));
-        if (subject.bytes == 0 || subject.bytes > SUBJECT_BYTES_MAX) return spot_group_refuse_reply(job);
-        memcpy(job->subjects + job->offsets[i], subject.data, subject.bytes);
-        job->offsets[i + 1] = job->offsets[i] + subject.bytes;
+        if (subject.bytes == 0 || subject.bytes > SUBJECT_BYTES_MAX) return spot_group_refuse_reply(group);
+        memcpy(group->votes->subjects + group->votes->offsets[i], subject.data, subject.bytes);
+        group->votes->offsets[i + 1] = group->votes->offsets[i] + subject.bytes;
         group->numbers[i] = (uint64_t)reply_whole(json_array_get(sample, i), "case");
         group->rows[i] = i;
     }
-    job->votes = (struct credimus_votes){NULL,
-                                         job->classes,
-                                         job->subjects,
-                                         job->offsets,
-                                         size,
-                                         0,
-                                         (uint32_t)json_array_size(job->predictions.hypotheses)};
-    job->numbers = group->numbers;
-    job->draw->sample = group->rows;
+    group->votes->all = (struct credimus_votes){NULL,
+                                                group->votes->classes,
+                                                group->votes->subjects,
+                                                group->votes->offsets,
+                                                size,
+                                                0,
+                                                (uint32_t)json_array_size(group->votes->predictions.hypotheses)};
+    group->votes->numbers = group->numbers;
+    group->sample->draw->sample = group->rows;
     (void)json_object_del(check, "sample");
     (void)json_object_del(check, "answers");
     group->json = json_incref(check);
@@ -99,45 +99,45 @@ static json_t *spot_group_describe(const struct certified_check *certified) {
 }
 
 /* The sample was only the member's word. */
-static bool spot_group_is_as_drawn(const struct spot_job *job, const struct group_table *table, const json_t *check) {
-    if (table->check->size != job->draw->stamp.size ||
-        strcmp(reply_text(check, "seed", ""), job->draw->stamp.seed) != 0 ||
-        !json_equal(json_object_get(check, "hypotheses"), job->predictions.hypotheses))
+static bool spot_group_is_as_drawn(const struct spot_group *group, const struct group_table *table,
+                                   const json_t *check) {
+    if (table->check->size != group->sample->draw->stamp.size ||
+        strcmp(reply_text(check, "seed", ""), group->sample->draw->stamp.seed) != 0 ||
+        !json_equal(json_object_get(check, "hypotheses"), group->votes->predictions.hypotheses))
         return false;
     for (uint32_t i = 0; i < table->check->size; i++)
-        if (table->numbers[table->drawn[i]] != job->numbers[i] ||
-            !slice_equal(lottery_subject(&table->votes, table->drawn[i]), lottery_subject(&job->votes, i)))
+        if (table->numbers[table->drawn[i]] != group->votes->numbers[i] ||
+            !slice_equal(lottery_subject(&table->votes, table->drawn[i]), lottery_subject(&group->votes->all, i)))
             return false;
     return true;
 }
 
-enum status spot_group_take_certificate(struct spot_job *job, const struct input *input) {
-    const char *const *values = job->run.invocation->values;
-    struct spot_group *group = &job->group;
+enum status spot_group_take_certificate(struct spot_group *group, const struct input *input) {
+    const char *const *values = group->session->run.invocation->values;
     struct certified_check *certified;
-    TRY(certified_load_check(&job->run.importer, input, values[SPOT_GENESIS], &certified));
+    TRY(certified_load_check(&group->session->run.importer, input, values[SPOT_GENESIS], &certified));
     const struct group_table *table = certified->table;
     const struct jury_link *link = &certified->record.link;
     json_decref(group->json);
     group->json = spot_group_describe(certified);
     if ((values[SPOT_TOPIC] != NULL &&
          (strcmp(link->topic, values[SPOT_TOPIC]) != 0 || link->number != group->number)) ||
-        (job->draw != NULL && !spot_group_is_as_drawn(job, table, group->json))) {
+        (group->sample->draw != NULL && !spot_group_is_as_drawn(group, table, group->json))) {
         certified_check_free(certified);
-        return importer_fail(&job->run.importer, STATUS_CONFLICT,
+        return importer_fail(&group->session->run.importer, STATUS_CONFLICT,
                              "%s is of another spot check, or of another sample than the member has shown",
                              input->name);
     }
     group->certified = certified;
-    if (job->draw == NULL) TRY(spot_group_begin(job, group->json));
-    job->votes = table->votes;
-    job->terms = table->spot.terms;
-    job->numbers = table->numbers;
-    job->draw->cases = table->votes.rows;
-    job->draw->sample = table->drawn;
-    job->draw->ballots = table->ballots;
+    if (group->sample->draw == NULL) TRY(spot_group_begin(group, group->json));
+    group->votes->all = table->votes;
+    group->sample->terms = table->spot.terms;
+    group->votes->numbers = table->numbers;
+    group->sample->draw->cases = table->votes.rows;
+    group->sample->draw->sample = table->drawn;
+    group->sample->draw->ballots = table->ballots;
     for (uint32_t m = 0; m < table->votes.members_count; m++)
-        spot_texts_add(&job->names, command_json_text(certified->record.members[m].name));
+        spot_texts_add(&group->votes->names, command_json_text(certified->record.members[m].name));
     return STATUS_OK;
 }
 
@@ -179,32 +179,23 @@ static void spot_group_remark(struct spot_texts *remarks, const struct group_che
             json_sprintf("Spot check %" PRIu64 " has been opened since, with a sample of its own.", history->opened));
 }
 
-enum status spot_group_decide(struct spot_job *job) {
-    if (job->group.certified == NULL) TRY(spot_member_answer(job));
-    struct certified_check *certified = job->group.certified;
+enum status spot_group_decide(struct spot_group *group) {
+    struct certified_check *certified = group->certified;
     struct group_table *table = certified->table;
     for (uint32_t i = 0; i < certified->record.size; i++) {
-        const struct slice subject = lottery_subject(&job->votes, table->drawn[i]);
-        if (job->checked.truths[i] >= 0 && job->checked.truths[i] != certified->record.answers[i])
+        const struct slice subject = lottery_subject(&group->votes->all, table->drawn[i]);
+        if (group->answers->checked.truths[i] >= 0 &&
+            group->answers->checked.truths[i] != certified->record.answers[i])
             return importer_fail(
-                &job->run.importer, STATUS_CONFLICT,
+                &group->session->run.importer, STATUS_CONFLICT,
                 "this spot check is final, with another answer for \"%.*s\"; its answers can't be changed",
                 (int)subject.bytes, (const char *)subject.data);
-        job->checked.truths[i] = certified->record.answers[i];
+        group->answers->checked.truths[i] = certified->record.answers[i];
     }
-    if (job->fates != NULL) return STATUS_OK;
-    spot_make_table(job);
-    memcpy(job->fates, table->fates, job->votes.rows);
-    memcpy(job->verdicts.answers, table->verdicts.answers, job->votes.rows);
-    memcpy(job->verdicts.odds, table->verdicts.odds, job->votes.rows * sizeof *job->verdicts.odds);
-    job->report = table->report;
-    for (uint32_t m = 0; m < job->votes.members_count; m++)
-        job->report.members[m].weight = (double)certified->record.summary.scores[m].weight / CHECK_ONE;
-    table->spot.ret_members = job->report.members;
-    job->check = &table->spot;
-    spot_group_remark(&job->group.remarks, &certified->record, &certified->history);
+    if (group->remarks.json != NULL) return STATUS_OK;
+    spot_group_remark(&group->remarks, &certified->record, &certified->history);
     spot_texts_add(
-        &job->notes,
+        &group->session->notes,
         json_string(
             "The predictions and the sample's answers are from the group's certificate. Its signatures were verified, and its table was computed again."));
     return STATUS_OK;

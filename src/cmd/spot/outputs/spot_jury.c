@@ -1,7 +1,7 @@
 /* A jury's own bound fails when cases drift. A spot check of its ballots shows whether it was kept. */
 #include <stdlib.h>
 
-#include "cmd/spot/spot_job.h"
+#include "cmd/spot/outputs/spot_outputs.h"
 #include "cmd/terminal/screen.h"
 #include "fit/odds_trial.h"
 
@@ -11,18 +11,19 @@ static int spot_compare_rows(const void *a, const void *b) {
 
 /* Counts the checked cases that were sealed with these odds, also into `all`, and the blank ones.
  * Returns the jury's next higher odds, or 0. */
-static uint32_t spot_score_jury(const struct spot_job *job, uint32_t one_in, struct odds_trial *trial,
+static uint32_t spot_score_jury(const struct spot_answers *answers, uint32_t one_in, struct odds_trial *trial,
                                 struct odds_score *all, uint32_t *blanks) {
-    const struct review *review = &job->minutes.review;
+    const struct review *review = &answers->votes->minutes.review;
     uint32_t next = 0;
     for (const struct review_case *one = review->cases; one < review->cases + review->count; one++) {
         if (one->one_in > one_in && (next == 0 || one->one_in < next)) next = one->one_in;
         if (one->one_in != one_in) continue;
-        const uint32_t row = (uint32_t)one->at, *drawn = bsearch(&row, job->draw->sample, job->draw->stamp.size,
-                                                                 sizeof row, spot_compare_rows);
+        const uint32_t row = (uint32_t)one->at,
+                       *drawn = bsearch(&row, answers->sample->draw->sample, answers->sample->draw->stamp.size,
+                                        sizeof row, spot_compare_rows);
         if (drawn == NULL) continue;
-        const int8_t truth = job->checked.truths[drawn - job->draw->sample];
-        if (truth < 0 && job->checked.strangers[drawn - job->draw->sample] == NULL) {
+        const int8_t truth = answers->checked.truths[drawn - answers->sample->draw->sample];
+        if (truth < 0 && answers->checked.strangers[drawn - answers->sample->draw->sample] == NULL) {
             ++*blanks;
             continue;
         }
@@ -35,16 +36,16 @@ static uint32_t spot_score_jury(const struct spot_job *job, uint32_t one_in, str
 
 /* The certified verdicts owe nothing to the sample, so all of it that is filled in tests them. As in `fit`, each answers to the
  * bound of its time and class, and the one that fares worst is named. */
-json_t *spot_judge_jury(const struct spot_job *job) {
-    const uint32_t classes = job->minutes.is_by_class ? job->predictions.lineup.classes : 0;
-    struct review_claim worst = {.odds = job->minutes.review.cases[0].one_in, .truth = ODDS_ALL};
-    const struct review *review = &job->minutes.review;
+json_t *spot_judge_jury(const struct spot_answers *answers) {
+    const uint32_t classes = answers->votes->minutes.is_by_class ? answers->votes->predictions.lineup.classes : 0;
+    struct review_claim worst = {.odds = answers->votes->minutes.review.cases[0].one_in, .truth = ODDS_ALL};
+    const struct review *review = &answers->votes->minutes.review;
     struct odds_score all = {0};
     uint32_t all_blanks = 0;
     for (uint32_t one_in = ONE_IN_MIN, next; one_in > 0; one_in = next) {
         struct odds_trial trial = {.is_exhaustive = false};
         uint32_t blanks = 0;
-        next = spot_score_jury(job, one_in, &trial, &all, &blanks);
+        next = spot_score_jury(answers, one_in, &trial, &all, &blanks);
         all_blanks += blanks;
         if (trial.of[ODDS_ALL].cases + blanks > 0)
             review_keep_worse(review_audit(review, &trial, one_in, classes, blanks), &worst);
@@ -52,7 +53,7 @@ json_t *spot_judge_jury(const struct spot_job *job) {
     return json_pack("{s:i, s:i, s:i, s:i, s:s, s:O*, s:o*, s:o*}", "cases", (int)all.cases, "decided",
                      (int)all.decided, "wrong", (int)all.wrong, "one_in", (int)worst.odds, "finding",
                      review_finding_name(worst.finding), "class",
-                     json_array_get(job->predictions.hypotheses, worst.truth), "blank",
+                     json_array_get(answers->votes->predictions.hypotheses, worst.truth), "blank",
                      all_blanks > 0 ? json_integer(all_blanks) : NULL, "sealed_later",
                      review->sealed_later > 0 ? json_integer((json_int_t)review->sealed_later) : NULL);
 }

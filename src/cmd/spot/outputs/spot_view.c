@@ -1,7 +1,7 @@
 /* A spot check's reports (cmd/spot/outputs/spot_report.c) for people, each on one screen. */
 #include <math.h>
 
-#include "cmd/spot/spot_job.h"
+#include "cmd/spot/outputs/spot_outputs.h"
 #include "cmd/terminal/screen.h"
 
 /* Of a crowd, only the heaviest and the lightest members are shown. */

@@ -10,7 +10,7 @@
 #include "base/num.h"
 #include "cmd/client/client.h"
 #include "cmd/spot/page/spot_claims.h"
-#include "cmd/spot/spot_job.h"
+#include "cmd/spot/page/spot_page.h"
 #include "conformal/lottery.h"
 #include "import/jury/known.h"
 #include "text/scan.h"
@@ -24,7 +24,12 @@ enum { DESK_PROBED_ROWS_MAX = 100000 };
 /* Its pile is the sample until there is a result, and then the undecided cases. A place below `count` is in the pile, and `count` is none.
  * The places above that are the table's rows, for cases that are looked up. */
 struct spot_desk {
-    struct spot_job *job;
+    struct spot_session *session;
+    const struct spot_votes *votes;
+    const struct spot_sample *sample;
+    struct spot_answers *answers;
+    struct spot_table *table;
+    struct spot_outputs *outputs;
     uint32_t *undecided; /* NULL without a result */
     uint32_t count;      /* of the pile */
     bool is_closed, is_written, has_ended, has_tried_images;
@@ -35,39 +40,39 @@ struct spot_desk {
 
 static uint32_t desk_row(const struct spot_desk *desk, uint32_t place) {
     if (place > desk->count) return place - desk->count - 1;
-    return (desk->undecided != NULL ? desk->undecided : desk->job->draw->sample)[place];
+    return (desk->undecided != NULL ? desk->undecided : desk->sample->draw->sample)[place];
 }
 
 static bool desk_has_place(const struct spot_desk *desk, int64_t place) {
     const int64_t row = place - desk->count - 1;
     if (row < 0) return place >= 0 && place < desk->count;
-    return desk->undecided != NULL && row < (int64_t)desk->job->votes.rows && spot_is_case(desk->job, (size_t)row) &&
-           !spot_is_undecided(desk->job, (size_t)row);
+    return desk->undecided != NULL && row < (int64_t)desk->votes->all.rows &&
+           spot_is_case(desk->sample, (size_t)row) && !spot_is_undecided(desk->table, (size_t)row);
 }
 
 static uint32_t desk_place_of(const struct spot_desk *desk, uint32_t row) {
     uint32_t low = 0;
-    if (!spot_is_undecided(desk->job, row)) return desk->count + 1 + row;
+    if (!spot_is_undecided(desk->table, row)) return desk->count + 1 + row;
     for (uint32_t left = desk->count; left > 1; left -= left / 2)
         if (desk->undecided[low + left / 2] <= row) low += left / 2;
     return low;
 }
 
 static struct slice desk_subject(const struct spot_desk *desk, uint32_t place) {
-    return lottery_subject(&desk->job->votes, desk_row(desk, place));
+    return lottery_subject(&desk->votes->all, desk_row(desk, place));
 }
 
 static const char *desk_stage(const struct spot_desk *desk) { return desk->undecided != NULL ? "review" : "sample"; }
 
 static bool desk_needs_classes(const struct spot_desk *desk) {
-    return desk->undecided == NULL && desk->job->terms.is_by_class;
+    return desk->undecided == NULL && desk->sample->terms.is_by_class;
 }
 
 static int desk_answer_at(const struct spot_desk *desk, uint32_t place) {
-    const struct spot_job *job = desk->job;
-    if (desk->undecided != NULL) return job->reviews[desk_row(desk, place)];
-    return job->checked.strangers[place] != NULL && !desk_needs_classes(desk) ? DESK_NO_CLASS
-                                                                              : job->checked.truths[place];
+    if (desk->undecided != NULL) return desk->table->reviews[desk_row(desk, place)];
+    return desk->answers->checked.strangers[place] != NULL && !desk_needs_classes(desk)
+               ? DESK_NO_CLASS
+               : desk->answers->checked.truths[place];
 }
 
 /* The first blank from there on that no other tab has, going round; `count` if there is none. */
@@ -92,33 +97,32 @@ static uint32_t desk_count_answers(const struct spot_desk *desk) {
 static json_t *desk_show_origin(const struct spot_desk *desk, uint32_t place) {
     if (place < desk->count) return NULL;
     const uint32_t row = desk_row(desk, place);
-    return json_pack("{s:b, s:i}", "checked", desk->job->fates[row] == CREDIMUS_SPOT_CHECKED, "label",
-                     (int)desk->job->verdicts.answers[row]);
+    return json_pack("{s:b, s:i}", "checked", desk->table->fates[row] == CREDIMUS_SPOT_CHECKED, "label",
+                     (int)desk->table->verdicts.answers[row]);
 }
 
 static json_t *desk_show_case(const struct spot_desk *desk, uint32_t place) {
-    const struct spot_job *job = desk->job;
     const struct slice subject = desk_subject(desk, place);
     json_t *cells = json_array();
-    for (uint32_t column = 0; column < job->exhibits.count; column++) {
-        const char *text = exhibits_cell(&job->exhibits, subject, column);
+    for (uint32_t column = 0; column < desk->sample->exhibits.count; column++) {
+        const char *text = exhibits_cell(&desk->sample->exhibits, subject, column);
         MUST(json_array_append_new(
-            cells, json_pack("{s:s, s:s, s:o*}", "name", job->exhibits.names[column], "text", text, "image",
+            cells, json_pack("{s:s, s:s, s:o*}", "name", desk->sample->exhibits.names[column], "text", text, "image",
                              exhibits_is_image(text) ? json_sprintf("image/%s/%u/%u", desk_stage(desk), place, column)
                                                      : NULL)));
     }
-    return json_pack("{s:s%, s:o*, s:i, s:o, s:o*, s:b}", "subject", (const char *)subject.data, subject.bytes,
-                     "number",
-                     job->numbers != NULL ? json_integer((json_int_t)job->numbers[desk_row(desk, place)]) : NULL,
-                     "answer", desk_answer_at(desk, place), "cells", cells, "origin", desk_show_origin(desk, place),
-                     "taken", spot_claims_is_taken(&desk->claims, desk->tab, place));
+    return json_pack(
+        "{s:s%, s:o*, s:i, s:o, s:o*, s:b}", "subject", (const char *)subject.data, subject.bytes, "number",
+        desk->votes->numbers != NULL ? json_integer((json_int_t)desk->votes->numbers[desk_row(desk, place)]) : NULL,
+        "answer", desk_answer_at(desk, place), "cells", cells, "origin", desk_show_origin(desk, place), "taken",
+        spot_claims_is_taken(&desk->claims, desk->tab, place));
 }
 
 /* The start of its longest text, or else its subject. */
 static struct slice desk_excerpt(const struct spot_desk *desk, uint32_t place) {
     struct slice longest = {0};
-    for (uint32_t column = 0; column < desk->job->exhibits.count; column++) {
-        const char *text = exhibits_cell(&desk->job->exhibits, desk_subject(desk, place), column);
+    for (uint32_t column = 0; column < desk->sample->exhibits.count; column++) {
+        const char *text = exhibits_cell(&desk->sample->exhibits, desk_subject(desk, place), column);
         if (strlen(text) > longest.bytes && !exhibits_is_image(text)) longest = slice_of_text(text);
     }
     if (longest.bytes == 0) return desk_subject(desk, place);
@@ -146,7 +150,7 @@ static json_t *desk_list_nearby(const struct spot_desk *desk, uint32_t place) {
 static json_t *desk_list_found(const struct spot_desk *desk, const char *words) {
     uint32_t rows[DESK_FOUND_MAX + 1];
     if (desk->undecided == NULL || words == NULL) return NULL;
-    const uint32_t count = spot_look_up(desk->job, words, DESK_FOUND_MAX + 1, rows);
+    const uint32_t count = spot_look_up(desk->table, words, DESK_FOUND_MAX + 1, rows);
     json_t *cases = json_array();
     for (uint32_t i = 0; i < count && i < DESK_FOUND_MAX; i++)
         MUST(json_array_append_new(cases, desk_list_case(desk, desk_place_of(desk, rows[i]))));
@@ -155,20 +159,19 @@ static json_t *desk_list_found(const struct spot_desk *desk, const char *words) 
 
 /* `more` has the fields that only this call gets; it takes the reference. */
 static void desk_reply(const struct spot_desk *desk, uint32_t place, json_t *more) {
-    struct spot_job *job = desk->job;
-    const char *const *paths = job->paths.of;
-    json_t *view =
-        json_pack("{s:s, s:O, s:i, s:i, s:i, s:o?, s:o, s:b, s:b, s:b, s:o}", "stage", desk_stage(desk), "classes",
-                  job->predictions.hypotheses, "count", (int)desk->count, "answered", (int)desk_count_answers(desk),
-                  "place", (int)place, "case", place != desk->count ? desk_show_case(desk, place) : NULL, "nearby",
-                  desk_list_nearby(desk, place), "needs_classes", desk_needs_classes(desk), "for_group",
-                  job->numbers != NULL, "written", desk->is_written, "error", command_json_text(job->why));
+    const char *const *paths = desk->session->paths.of;
+    json_t *view = json_pack(
+        "{s:s, s:O, s:i, s:i, s:i, s:o?, s:o, s:b, s:b, s:b, s:o}", "stage", desk_stage(desk), "classes",
+        desk->votes->predictions.hypotheses, "count", (int)desk->count, "answered", (int)desk_count_answers(desk),
+        "place", (int)place, "case", place != desk->count ? desk_show_case(desk, place) : NULL, "nearby",
+        desk_list_nearby(desk, place), "needs_classes", desk_needs_classes(desk), "for_group",
+        desk->votes->numbers != NULL, "written", desk->is_written, "error", command_json_text(desk->session->why));
     MUST(json_object_update_new(
         view,
         json_pack("{s:o, s:o, s:o?, s:o, s:i, s:O?}", "table", command_json_text(paths[SPOT_FILE_OUTPUT]), "sheet",
                   command_json_text(paths[desk->undecided != NULL ? SPOT_FILE_REVIEW : SPOT_FILE_SAMPLE]), "report",
                   paths[SPOT_FILE_REPORT] != NULL ? command_json_text(paths[SPOT_FILE_REPORT]) : NULL, "name",
-                  command_json_text(spot_name_batch(job)), "others",
+                  command_json_text(spot_name_batch(desk->outputs)), "others",
                   (int)spot_claims_count_others(&desk->claims, desk->tab), "missing_images", desk->missing_images)));
     MUST(json_object_update_new(view, more));
     char *text = json_dumps(view, JSON_COMPACT);
@@ -185,26 +188,25 @@ static void desk_reply_image(const struct spot_desk *desk, char *path) {
         !desk_has_place(desk, (int64_t)place) || path == NULL)
         return;
     if (options_number(path, 0, EXHIBITS_COLUMNS_MAX, &column) != STATUS_OK) return;
-    const char *cell = exhibits_cell(&desk->job->exhibits, desk_subject(desk, (uint32_t)place), (uint32_t)column);
+    const char *cell = exhibits_cell(&desk->sample->exhibits, desk_subject(desk, (uint32_t)place), (uint32_t)column);
     if (exhibits_is_image(cell)) spot_parent_reply(SPOT_REPLY_IMAGE, slice_of_text(cell));
 }
 
-/* What the page does. A failure is in the job's `why`. */
+/* What the page does. A failure is in the session's `why`. */
 
 static bool desk_refuse(const struct spot_desk *desk, const char *why) {
-    (void)snprintf(desk->job->why, sizeof desk->job->why, "%.*s", SPOT_WHY_BYTES - 1, why);
+    (void)snprintf(desk->session->why, sizeof desk->session->why, "%.*s", SPOT_WHY_BYTES - 1, why);
     return false;
 }
 
 static bool desk_save_answer(struct spot_desk *desk, uint32_t place, int answer) {
-    struct spot_job *job = desk->job;
     const bool is_review = desk->undecided != NULL;
-    char *none = NULL, **word = is_review ? &none : &job->checked.strangers[place], *old_word = *word;
-    int8_t *truth = is_review ? &job->reviews[desk_row(desk, place)] : &job->checked.truths[place];
+    char *none = NULL, **word = is_review ? &none : &desk->answers->checked.strangers[place], *old_word = *word;
+    int8_t *truth = is_review ? &desk->table->reviews[desk_row(desk, place)] : &desk->answers->checked.truths[place];
     const int8_t old_truth = *truth;
     *truth = (int8_t)(answer >= 0 || is_review ? answer : CREDIMUS_NO_ANSWER);
     *word = answer == DESK_NO_CLASS && !is_review ? strdup(SPOT_NO_CLASS) : NULL;
-    if (spot_write(job, is_review ? SPOT_FILE_REVIEW : SPOT_FILE_SAMPLE) != COMMAND_DONE) {
+    if (spot_write(desk->outputs, is_review ? SPOT_FILE_REVIEW : SPOT_FILE_SAMPLE) != COMMAND_DONE) {
         free(*word);
         *word = old_word;
         *truth = old_truth;
@@ -227,9 +229,9 @@ static bool desk_take_answer(struct spot_desk *desk, json_t *call, uint32_t plac
     if (strcmp(stage, desk_stage(desk)) != 0 || !desk_has_place(desk, place) || reply_whole(call, "place") != place ||
         !slice_equal(desk_subject(desk, place), slice_of_text(subject)))
         return desk_refuse(desk, "it was meant for another case");
-    if (place > desk->count && desk->job->fates[desk_row(desk, place)] == CREDIMUS_SPOT_CHECKED)
+    if (place > desk->count && desk->table->fates[desk_row(desk, place)] == CREDIMUS_SPOT_CHECKED)
         return desk_refuse(desk, "the sample is closed, so its answers can't be changed");
-    if (answer < (desk_needs_classes(desk) ? DESK_BLANK : DESK_NO_CLASS) || answer >= desk->job->votes.classes_count)
+    if (answer < (desk_needs_classes(desk) ? DESK_BLANK : DESK_NO_CLASS) || answer >= desk->votes->all.classes_count)
         return desk_refuse(desk, "it is none of the classes");
     if (desk_answer_at(desk, place) == answer) return true;
     if (desk_answer_at(desk, place) != was)
@@ -239,29 +241,28 @@ static bool desk_take_answer(struct spot_desk *desk, json_t *call, uint32_t plac
 
 static void desk_write_results(struct spot_desk *desk) {
     if (desk->undecided != NULL && !desk->is_written)
-        desk->is_written = spot_write_results(desk->job) == COMMAND_DONE;
+        desk->is_written = spot_write_results(desk->outputs) == COMMAND_DONE;
 }
 
 /* As early as its cases are known: of a group's open check, only the drawn ones are. */
 static void desk_try_images(struct spot_desk *desk) {
-    struct spot_job *job = desk->job;
-    const bool tries_all = job->numbers == NULL && job->votes.rows <= DESK_PROBED_ROWS_MAX;
+    const bool tries_all = desk->votes->numbers == NULL && desk->votes->all.rows <= DESK_PROBED_ROWS_MAX;
     uint32_t count = desk->count, *all = NULL;
     if (tries_all && desk->has_tried_images) return;
-    if (tries_all) all = spot_list_rows(job, spot_is_case, &count);
+    if (tries_all) all = spot_list_cases(desk->sample, &count);
     json_decref(desk->missing_images);
-    desk->missing_images = spot_find_missing_images(job,
+    desk->missing_images = spot_find_missing_images(desk->sample,
                                                     tries_all                 ? all
                                                     : desk->undecided != NULL ? desk->undecided
-                                                                              : job->draw->sample,
+                                                                              : desk->sample->draw->sample,
                                                     count);
     desk->has_tried_images = true;
     free(all);
 }
 
 static enum status desk_decide(struct spot_desk *desk) {
-    TRY(spot_decide_table(desk->job));
-    desk->undecided = spot_list_rows(desk->job, spot_is_undecided, &desk->count);
+    TRY(spot_decide_table(desk->table));
+    desk->undecided = spot_list_rows(desk->table, spot_is_undecided, &desk->count);
     desk->claims = (struct spot_claims){.now_ms = desk->claims.now_ms};
     desk_try_images(desk);
     return STATUS_OK;
@@ -273,9 +274,9 @@ static bool desk_close(struct spot_desk *desk) {
     for (uint32_t place = 0; place < desk->count; place++) classes += desk_answer_at(desk, place) >= 0;
     if (desk_count_answers(desk) < desk->count) return desk_refuse(desk, "the sample is unfinished");
     if (classes == 0) return desk_refuse(desk, "no case of the sample has one of the classes");
-    if (!desk->is_closed && spot_write(desk->job, SPOT_FILE_REVIEW) != COMMAND_DONE) return false;
+    if (!desk->is_closed && spot_write(desk->outputs, SPOT_FILE_REVIEW) != COMMAND_DONE) return false;
     desk->is_closed = true;
-    return desk_decide(desk) == STATUS_OK || desk_refuse(desk, desk->job->run.importer.error.text);
+    return desk_decide(desk) == STATUS_OK || desk_refuse(desk, desk->session->run.importer.error.text);
 }
 
 /* The case that a call names. With a `step`, it passes over those that other tabs have. */
@@ -292,7 +293,7 @@ static uint32_t desk_find_place(const struct spot_desk *desk, const json_t *call
 
 /* A tab has a case only while that is on its screen. The command goes on as long as another tab has one. */
 static void desk_act(struct spot_desk *desk, const char *action, json_t *call) {
-    desk->job->why[0] = '\0';
+    desk->session->why[0] = '\0';
     desk->tab = (uint64_t)reply_whole(call, "tab");
     desk->claims.now_ms = client_now_ms();
     if (strcmp(action, "close") == 0 ? desk_close(desk) : scan_is(slice_of_text(action), "write end"))
@@ -321,8 +322,8 @@ static void desk_serve(struct spot_desk *desk, char *call) {
     } else if (scan_prefix(&rest, "GET image/")) {
         desk_reply_image(desk, strchr(call, '/') + 1);
     } else if (strcmp(call, "GET report") == 0 && desk->undecided != NULL) {
-        spot_count_figures(desk->job);
-        char *html = spot_render(desk->job, figures_put_html);
+        spot_count_figures(desk->outputs);
+        char *html = spot_render(desk->outputs, figures_put_html);
         spot_parent_reply(SPOT_REPLY_REPORT, slice_of_text(html));
         free(html);
     }
@@ -330,56 +331,64 @@ static void desk_serve(struct spot_desk *desk, char *call) {
 
 /* The answers that were given beside the page: in the sheets of --reviewed, and in the table. They go into its own sheet at once. */
 static int desk_take_sheets(struct spot_desk *desk, const char *own_sheet) {
-    struct spot_job *job = desk->job;
-    const bool has_sheets = option_given(job->run.invocation, SPOT_REVIEWED);
-    const char *table = job->paths.of[SPOT_FILE_OUTPUT];
+    const bool has_sheets = option_given(desk->session->run.invocation, SPOT_REVIEWED);
+    const char *table = desk->session->paths.of[SPOT_FILE_OUTPUT];
     size_t taken = 0;
     if (desk->undecided == NULL && has_sheets)
-        return command_refuse(job->run.invocation, status_name(STATUS_MISSING),
+        return command_refuse(desk->session->run.invocation, status_name(STATUS_MISSING),
                               "--reviewed needs a closed sample; leave it out until the page has shown the result");
-    enum status status = spot_load_reviews(job, own_sheet);
-    if (status == STATUS_OK) status = spot_spare_labels(job, table, "-o", desk->undecided != NULL ? &taken : NULL);
-    int code = engine_exit(&job->run, status);
-    if (code == COMMAND_DONE && (taken > 0 || has_sheets)) code = spot_write(job, SPOT_FILE_REVIEW);
+    enum status status = spot_load_reviews(desk->table, own_sheet);
+    if (status == STATUS_OK)
+        status = spot_spare_labels(desk->table, table, "-o", desk->undecided != NULL ? &taken : NULL);
+    int code = engine_exit(&desk->session->run, status);
+    if (code == COMMAND_DONE && (taken > 0 || has_sheets)) code = spot_write(desk->outputs, SPOT_FILE_REVIEW);
     if (code == COMMAND_DONE && taken > 0)
-        importer_note(&job->run.importer, "%s: labels that were typed in, and are now reviews: %zu", table, taken);
+        importer_note(&desk->session->run.importer, "%s: labels that were typed in, and are now reviews: %zu", table,
+                      taken);
     return code;
 }
 
 /* The result of a sample that arrives finished may have been seen, so that is closed at once. Nobody has seen that of a
  * group's open check. */
 static int desk_open(struct spot_desk *desk) {
-    struct spot_job *job = desk->job;
-    const char *reviews = access(job->paths.of[SPOT_FILE_REVIEW], F_OK) == 0 ? job->paths.of[SPOT_FILE_REVIEW] : NULL;
-    int code = job->is_resumed ? COMMAND_DONE : spot_write(job, SPOT_FILE_SAMPLE);
+    const char *reviews = access(desk->session->paths.of[SPOT_FILE_REVIEW], F_OK) == 0
+                              ? desk->session->paths.of[SPOT_FILE_REVIEW]
+                              : NULL;
+    int code = desk->sample->is_resumed ? COMMAND_DONE : spot_write(desk->outputs, SPOT_FILE_SAMPLE);
     if (code != COMMAND_DONE) return code;
-    if (reviews != NULL || job->group.certified != NULL) {
+    if (reviews != NULL || desk->table->group->certified != NULL) {
         desk->is_closed = true;
-        code = engine_exit(&job->run, desk_decide(desk));
+        code = engine_exit(&desk->session->run, desk_decide(desk));
         if (code == COMMAND_DONE) code = desk_take_sheets(desk, reviews);
-        if (code == COMMAND_DONE) known_print_warnings(&job->run.importer, job->warnings, 0);
+        if (code == COMMAND_DONE) known_print_warnings(&desk->session->run.importer, desk->session->warnings, 0);
         return code;
     }
-    json_t *report = spot_report_draw(job);
-    known_print_warnings(&job->run.importer, job->warnings, 0);
+    json_t *report = spot_report_draw(desk->outputs);
+    known_print_warnings(&desk->session->run.importer, desk->session->warnings, 0);
     spot_view_outlook(stderr, report);
     json_decref(report);
-    MUST(json_array_clear(job->warnings));
+    MUST(json_array_clear(desk->session->warnings));
     desk_try_images(desk);
-    if (!job->is_resumed && job->numbers == NULL) (void)desk_close(desk);
+    if (!desk->sample->is_resumed && desk->votes->numbers == NULL) (void)desk_close(desk);
     return desk_take_sheets(desk, NULL);
 }
 
-int spot_serve_page(struct spot_job *job) {
-    struct spot_desk desk = {job, .count = job->draw->stamp.size};
+int spot_serve_page(struct spot_answers *answers, struct spot_table *table, struct spot_outputs *outputs) {
+    struct spot_desk desk = {outputs->session,
+                             outputs->votes,
+                             outputs->sample,
+                             answers,
+                             table,
+                             outputs,
+                             .count = outputs->sample->draw->stamp.size};
     int code = desk_open(&desk);
     for (char *call; code == COMMAND_DONE && !desk.has_ended && (call = spot_parent_next()) != NULL; free(call))
         desk_serve(&desk, call);
     if (code == COMMAND_DONE && desk.undecided == NULL)
         code = command_refuse(
-            job->run.invocation, status_name(STATUS_MISSING),
+            outputs->session->run.invocation, status_name(STATUS_MISSING),
             "the spot check is unfinished, so there is no table yet. %u of its %u answers are saved in %s; the same command resumes",
-            desk_count_answers(&desk), desk.count, job->paths.of[SPOT_FILE_SAMPLE]);
+            desk_count_answers(&desk), desk.count, outputs->session->paths.of[SPOT_FILE_SAMPLE]);
     free(desk.undecided);
     json_decref(desk.missing_images);
     return code;

@@ -2,7 +2,7 @@
  * sample. Only the parent may open an image (cmd/spot/parent/spot_parent.h), so it is asked, for many at a time. */
 #include <limits.h>
 
-#include "cmd/spot/spot_job.h"
+#include "cmd/spot/page/spot_page.h"
 #include "conformal/lottery.h"
 #include "text/scan.h"
 
@@ -35,12 +35,13 @@ static void pictures_ask(struct pictures_search *search) {
     search->asked_count = 0;
 }
 
-json_t *spot_find_missing_images(struct spot_job *job, const uint32_t *rows, uint32_t count) {
+json_t *spot_find_missing_images(const struct spot_sample *sample, const uint32_t *rows, uint32_t count) {
     struct pictures_search search = {0};
     char sentence[SPOT_WHY_BYTES];
     for (uint32_t i = 0; i < count; i++) {
-        for (uint32_t column = 0; column < job->exhibits.count; column++) {
-            const char *cell = exhibits_cell(&job->exhibits, lottery_subject(&job->votes, rows[i]), column);
+        for (uint32_t column = 0; column < sample->exhibits.count; column++) {
+            const char *cell =
+                exhibits_cell(&sample->exhibits, lottery_subject(&sample->votes->all, rows[i]), column);
             if (exhibits_is_image(cell) && strlen(cell) < PATH_MAX)
                 search.asked[search.asked_count++] = cell;
             else if (pictures_is_foreign(cell))
@@ -56,6 +57,6 @@ json_t *spot_find_missing_images(struct spot_job *job, const uint32_t *rows, uin
         search.missing, (int)search.names.bytes, search.names.data,
         search.missing > PICTURES_NAMED_MAX ? " and more" : "");
     text_free(&search.names);
-    importer_note(&job->run.importer, "warning: %s", sentence);
+    importer_note(&sample->session->run.importer, "warning: %s", sentence);
     return command_json_text(sentence);
 }

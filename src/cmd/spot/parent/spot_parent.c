@@ -11,11 +11,12 @@
 #include "cmd/confined/broker.h"
 #include "cmd/confined/forwarded.h"
 #include "cmd/import/layout_options.h"
-#include "cmd/spot/spot_job.h"
+#include "cmd/spot/spot_options.h"
 #include "cmd/terminal/output.h"
 #include "home/interrupt.h"
 #include "home/owner.h"
 #include "text/scan.h"
+#include "text/text.h"
 
 /* A frame of CONFINED_SPOT_CHECK has one of these, a byte for the file or the kind of reply, and the body. */
 enum { SPOT_ASK_WRITE, SPOT_ASK_NEXT, SPOT_ASK_REPLY, SPOT_ASK_PROBE };
@@ -32,20 +33,6 @@ struct spot_parent {
     bool has_announced;
     int lock;
 };
-
-void spot_paths_find(const struct invocation *invocation, struct spot_paths *ret_paths) {
-    static const char *const endings[] = {".sample.csv", ".review.csv", ".lock"};
-    const char *const *values = invocation->values;
-    *ret_paths = (struct spot_paths){.of = {values[SPOT_OUTPUT], values[SPOT_TO_REVIEW], values[SPOT_REPORT]}};
-    if (!option_given(invocation, SPOT_WEB) || !option_given(invocation, SPOT_OUTPUT)) return;
-    struct slice stem = slice_of_text(values[SPOT_OUTPUT]);
-    (void)scan_suffix(&stem, ".csv");
-    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++) {
-        (void)snprintf(ret_paths->own[i], sizeof ret_paths->own[i], "%.*s%s", (int)stem.bytes,
-                       (const char *)stem.data, endings[i]);
-        ret_paths->of[SPOT_FILE_SAMPLE + i] = ret_paths->own[i];
-    }
-}
 
 const char *spot_old_file(const char *path) {
     struct stat about;

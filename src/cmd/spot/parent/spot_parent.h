@@ -3,28 +3,9 @@
 #ifndef CMD_SPOT_PARENT_H
 #define CMD_SPOT_PARENT_H
 
-#include <limits.h>
-
-#include "cmd/command.h"
 #include "cmd/spot/parent/spot_server.h"
+#include "cmd/spot/spot_options.h"
 
-enum spot_file {
-    SPOT_FILE_OUTPUT,
-    SPOT_FILE_TO_REVIEW,
-    SPOT_FILE_REPORT,
-    /* The page's own, which are named after the output. The review sheet exists exactly if the sample is closed. */
-    SPOT_FILE_SAMPLE,
-    SPOT_FILE_REVIEW,
-    SPOT_FILE_LOCK,
-    SPOT_FILES,
-};
-
-/* It points into itself. */
-struct spot_paths {
-    const char *of[SPOT_FILES]; /* NULL: it is not written */
-    char own[SPOT_FILES - SPOT_FILE_SAMPLE][PATH_MAX + sizeof ".sample.csv"];
-};
-void spot_paths_find(const struct invocation *invocation, struct spot_paths *ret_paths);
 /* The name by which to read what writing to this path would replace, or NULL. */
 const char *spot_old_file(const char *path);
 
