@@ -11,8 +11,9 @@ static const uint64_t fuzz_sample_offsets[] = {0, 1, 5, 7}, fuzz_sample_numbers[
 static const uint32_t fuzz_sample_rows[] = {0, 1, 2};
 static const struct credimus_votes fuzz_sample_votes = {
     .subjects = "a0107=1", .offsets = fuzz_sample_offsets, .rows = FUZZ_SAMPLE_SIZE};
-static const struct sample_cases fuzz_sample_cases = {&fuzz_sample_votes, fuzz_sample_numbers, SAMPLE_GROUP_MARK "1",
-                                                      fuzz_sample_rows, FUZZ_SAMPLE_SIZE};
+static const struct sample_cases fuzz_sample_cases = {
+    &fuzz_sample_votes, fuzz_sample_numbers, SAMPLE_GROUP_MARK "1",
+    fuzz_sample_rows,   FUZZ_SAMPLE_SIZE,    .terms = {.one_in = 20, .confidence = 95}};
 
 static void fuzz_sample_take(const struct sample_sheet *sheet, enum sample_kind kind, const json_t *hypotheses) {
     struct importer importer = {0};
@@ -50,7 +51,7 @@ static void fuzz_sample_show(struct input *input, const json_t *hypotheses) {
         require(fclose(out) == 0);
         const size_t mark = strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0; /* as input_load drops it */
         require(sample_read(text + mark, bytes - mark, SAMPLE_OF_GROUP, &sheet, &blame) == STATUS_OK);
-        require(sheet.count == FUZZ_SAMPLE_SIZE && sheet.rows[0].truth.bytes == 0);
+        require(sheet.count == FUZZ_SAMPLE_SIZE && sheet.rows[0].truth.bytes == 0 && sheet.terms.one_in > 0);
         free(sheet.rows);
         free(text);
     }
