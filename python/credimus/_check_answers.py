@@ -85,6 +85,7 @@ class GroupCheck(Struct, frozen=True):
         cases: The rows of its table, of which `size` are drawn.
         sample: The drawn cases, which `Member.draw_spot_check` gives.
         waits_for: The members whose turn it is, until it `lapses`.
+        abandoned_by: The members who have voted to let it lapse sooner.
     """
 
     topic: str
@@ -108,6 +109,7 @@ class GroupCheck(Struct, frozen=True):
     wrong_at_most: int | None = None
     immediate: Immediate | None = None
     sample: tuple[DrawnCase, ...] | None = None
+    abandoned_by: tuple[str, ...] = ()
 
     @property
     def subjects(self) -> list[str]:

@@ -4,12 +4,13 @@ import random
 import signal
 import subprocess
 import time
+from contextlib import suppress
 from pathlib import Path
 
-from checked_jury import CheckedJury
+from checked_jury import CheckedJury, Json
 from cluster import Cluster, Refused, dice
 from pruned import prune, restart
-from roster import propose, rotate
+from roster import key_of, next_key, post_change, propose, rotate
 
 SURE = [6.0] * 4
 
@@ -98,6 +99,108 @@ def it_takes_the_checker_or_a_quorum_to_abandon_a_check(group: Cluster, chance: 
     assert jury.checker.get(jury.path)["lapsed"] == 2
 
 
+def freeze_a_draw(jury: CheckedJury, chance: random.Random) -> Json:
+    """By stopping the last two members. A draw takes only a few blocks, so this may need several checks."""
+    group = jury.group
+    while True:
+        jury.judge(chance, 20, SURE)
+        number = jury.checker.get(jury.path)["ended"] + 1
+        jury.checker.post(jury.path, {"size": 20})
+        for member in group.members[2:]:
+            member.process.send_signal(signal.SIGSTOP)
+        time.sleep(0.5)
+        check: Json = jury.checker.get(f"{jury.path}/{number}")
+        if check["stage"] in ("committing", "revealing"):
+            return check
+        for member in group.members[2:]:
+            member.process.send_signal(signal.SIGCONT)
+        jury.answer(jury.await_stage(number, "answering"))
+
+
+def a_draw_outlasts_a_new_key_while_a_member_is_down(group: Cluster, chance: random.Random) -> None:
+    jury, (checker, *others) = CheckedJury(group, "redrawn"), group.members
+    fresh = next_key(group, checker)
+    number = freeze_a_draw(jury, chance)["number"]
+    change = {"change": "key", "member": "m0", "key": fresh, "epoch": 0}
+    others[2].kill()
+    post_change(checker, change)
+    post_change(others[0], change)
+    others[1].process.send_signal(signal.SIGCONT)
+    post_change(others[1], change)
+    group.wait_until(lambda: key_of(group, checker) == fresh, "the new key")
+    drawn = jury.await_stage(number, "answering")
+    others[2].start()
+    jury.answer(drawn)
+    assert len(jury.rows(jury.save(others[2], "--ballots"))) == 20
+
+
+def go_on_without(group: Cluster, *places: int) -> str:
+    """What the last command says."""
+    for member in group.members:
+        member.kill(signal.SIGKILL if member.number > 1 else signal.SIGTERM)
+    group.members = [it for it in group.members if it.number not in places]
+    without = ",".join(f"m{it}" for it in places)
+    backup = f"{group.directory}/backup"
+    group.run("backup", group.members[0].directory, backup)
+    time.sleep(1)  # so that this second is after the last block
+    now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    options = "--without", without, "--from", backup, "--uncertified", "--as-of", now
+    for member in group.members:
+        said = warnings(group, "group", "continue", member.directory, *options)
+    for member in group.members:
+        member.start()
+    group.wait_until(lambda: all(map(group.answers, group.members)), "the successor runs")
+    group.settle()
+    return said
+
+
+def a_shrunken_group_does_not_let_its_checker_draw_alone(group: Cluster, chance: random.Random) -> None:
+    jury = CheckedJury(group, "halved")
+    number = freeze_a_draw(jury, chance)["number"]
+    assert "spot check" not in go_on_without(group, 2, 3)
+    drawn = jury.await_stage(number, "answering")
+    assert [it["secret"] for it in drawn["members"]] == ["revealed", "revealed", "none", "none"], drawn
+    jury.answer(drawn)
+    assert len(jury.rows(jury.save(group.members[1], "--ballots"))) == 20
+
+
+def a_successor_without_the_checker_lets_its_check_lapse(group: Cluster, chance: random.Random) -> None:
+    jury = CheckedJury(group, "left")
+    jury.judge(chance, 20, SURE)
+    jury.draw(20)
+    group.settle()
+    assert "at least 20 cases" in go_on_without(group, 0)
+    heir = group.members[0]
+    group.wait_until(lambda: jury.causes(heir) == {"check_lapsed", "check_no_checker"}, "both troubles")
+
+
+def ballots_that_come_back_end_the_trouble(group: Cluster, chance: random.Random) -> None:
+    """Nobody asks for them again, and the trouble would go on advising to abandon the check."""
+    jury, (*others, late), snapshot = CheckedJury(group, "back"), group.members, f"{group.directory}/snapshot"
+    jury.judge(chance, 25, SURE)
+    jury.draw(20)
+    restart(jury.checker, "nothing", "1MB")
+    prune(jury.checker)
+    group.run("snapshot", "save", snapshot, "--genesis", group.genesis, "--member", jury.checker.directory)
+    for member in group.members:
+        member.kill(signal.SIGTERM)
+    for file in Path(late.directory).glob("ledger.db*"):
+        file.unlink()
+    group.run("snapshot", "restore", snapshot, late.directory)
+    late.start()
+    group.wait_until(lambda: group.answers(late), "it runs")
+
+    def lacks() -> bool:
+        with suppress(Refused):
+            late.get(f"{jury.path}/1?sample=true")
+        return "check_no_ballots" in jury.causes(late)
+
+    group.wait_until(lacks, "the trouble")
+    for member in others:
+        member.start()
+    group.wait_until(lambda: "check_no_ballots" not in jury.causes(late), "its end")
+
+
 def a_jury_without_a_checker_is_a_trouble(group: Cluster) -> None:
     jury, others = CheckedJury(group, "orphan"), group.members[1:]
     assert "the only checker of the jury orphan" in warnings(
@@ -144,7 +247,7 @@ def a_successor_keeps_the_open_check_and_skips_the_cases_that_wait(group: Cluste
 def a_check_whose_ballots_are_lost_makes_way(group: Cluster, chance: random.Random) -> None:
     jury, snapshot = CheckedJury(group, "lost"), f"{group.directory}/snapshot"
     jury.judge(chance, 25, SURE)
-    jury.draw(20)
+    drawn = jury.draw(20)
     restart(jury.checker, "nothing", "1MB")
     prune(jury.checker)
     group.run("snapshot", "save", snapshot, "--genesis", group.genesis, "--member", jury.checker.directory)
@@ -166,6 +269,11 @@ def a_check_whose_ballots_are_lost_makes_way(group: Cluster, chance: random.Rand
     ]
     assert "abandon it" in group.run(*draw, expect=1)
     assert jury.causes(jury.checker) == {"check_no_ballots"}
+    for place in 1, 2:
+        abandon(jury, place)
+    jury.checker.post(f"{jury.path}/1/answers", jury.answers(drawn))
+    group.settle()
+    assert "members who have so far: 1." in abandon(jury, 3), "answers void the votes, since they give the result away"
     abandon(jury, 0)
     jury.judge(chance, 40, SURE)
     assert jury.answer(jury.draw(20))["cases"] == 40 and not jury.causes(jury.checker)
@@ -184,6 +292,10 @@ def main() -> None:
     for story in (
         a_successor_keeps_the_open_check_and_skips_the_cases_that_wait,
         a_check_whose_ballots_are_lost_makes_way,
+        ballots_that_come_back_end_the_trouble,
+        a_draw_outlasts_a_new_key_while_a_member_is_down,
+        a_shrunken_group_does_not_let_its_checker_draw_alone,
+        a_successor_without_the_checker_lets_its_check_lapse,
     ):
         with Cluster(4, engine="native") as group:
             story(group, chance)

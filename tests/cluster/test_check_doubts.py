@@ -8,6 +8,7 @@ import random
 import signal
 import subprocess
 import sys
+import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -83,6 +84,18 @@ def an_import_of_nothing_says_so(group: Cluster) -> None:
     words = "import", jury.checker.directory, str(file), "--topic", "files", "--ack", "final"
     assert "nothing was accepted" not in last_line(group, *words)
     assert "nothing was accepted" in last_line(group, *words)
+    now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    for topic, terms, table in (
+        ("plain", ["--kind=jury", "--hypotheses=a,b"], "subject,vote\nc1,a\n"),
+        ("gauge", ["--kind=series", "--period=1h", "--tolerance=1"], f"time,waves\n{now},3\n"),
+    ):
+        for member in group.members[:3]:
+            group.run("topic", "propose", member.directory, topic, *terms)
+        group.settle()
+        file.write_text(table)
+        words = "import", jury.checker.directory, str(file), "--topic", topic, "--ack", "final"
+        assert "nothing was accepted" not in last_line(group, *words)
+        assert "nothing was accepted" in last_line(group, *words)
 
 
 class Rigged(Cluster):

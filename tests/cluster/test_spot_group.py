@@ -108,6 +108,22 @@ class InAGroup(Batch):
         self.assertIn(" 0 undecided", Page(self, self.folder, words).stop()[1])
         self.assertIsNone(jury.checker.get(jury.path)["open"])
 
+    def test_a_doubted_sample_stays_open_on_the_page(self) -> None:
+        jury = CheckedJury(self.group, "doubted")
+        jury.judge(self.chance, 80, [6] * 4)
+        words = [jury.checker.directory, "--topic", "doubted", "--draw", "40", "-o", "out.csv"]
+        page = Page(self, self.folder, words)
+        page.answer_all({case: CLASSES[truth == CLASSES[0]] for case, truth in jury.truth.items()})
+        self.assertIn("Nothing was sent", page.call("close")["error"])
+        page.stop()
+        page = Page(self, self.folder, words)
+        self.assertIn("Nothing was sent", page.call("close")["error"])
+        for place in range(40):
+            view = page.call("view", stage="sample", place=place)
+            self.assertEqual(page.answer(view, CLASSES.index(jury.truth[view["case"]["subject"]]))["error"], "")
+        self.assertEqual(page.call("close")["error"], "")
+        self.assertEqual(self.read("out.csv")[1:], [[*it.values()] for it in jury.rows(jury.save(jury.checker))])
+
     def test_cases_with_one_subject_keep_their_own_answers(self) -> None:
         """A subject recurs only after many cases, so a relay shows each one twice. The certificate exposes that."""
         jury = self.begin("twice", cases=40)

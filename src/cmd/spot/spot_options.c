@@ -144,7 +144,8 @@ int spot_check_options(const struct invocation *invocation, const struct spot_pa
     if (!has_member && (option_given(invocation, SPOT_INSIST) || option_given(invocation, SPOT_ABANDON)))
         return command_misuse(invocation,
                               "--insist and --abandon are for a group's spot check, so they need --topic");
-    if (option_given(invocation, SPOT_ABANDON) && (has_step || has_page || option_given(invocation, SPOT_OUTPUT)))
+    if (option_given(invocation, SPOT_ABANDON) &&
+        (has_step || has_page || option_given(invocation, SPOT_OUTPUT) || option_given(invocation, SPOT_REPORT)))
         return command_misuse(invocation,
                               "--abandon ends a spot check without a table, so give it only with --topic");
     if (!has_member && layout_options_is_dry(invocation)) return spot_check_files(invocation, paths);

@@ -154,6 +154,7 @@ enum status checks_execute(struct machine *machine, uint32_t member, const struc
         memcpy(open->record.answers, item->value.data, item->value.bytes);
         open->record.has_answers = true;
         open->record.stage = CHECK_CERTIFYING;
+        member_set_clear(&open->abandoning); /* or liars could complete that vote once they know the result */
     } else if (item->step == CHECK_SUM_UP) {
         checks_take_summary(machine, open, member, item->value);
     } else {
@@ -230,15 +231,18 @@ void checks_refound(struct machine *machine) {
 /* The end of a block. */
 
 /* Commitments close at n - f, so at least f honest members besides the checker have a secret. A lying checker has at most f - 1
- * accomplices, so f revealed secrets include an honest one. Whoever has lost its key counts as done, or the draw would stall. */
-static void checks_advance_draw(struct open_check *open, uint64_t now_us, uint64_t turn_us) {
+ * accomplices, so f revealed secrets include an honest one. Whoever has lost its key counts as done, or the draw would stall.
+ * A group that has shrunk spares only its present f, or the checker might be left to draw alone. */
+static void checks_advance_draw(const struct machine *machine, struct open_check *open, uint64_t turn_us) {
     struct group_check *check = &open->record;
-    const uint32_t liars = quorum_minority(check->members_count);
+    const uint64_t now_us = machine->setting.now_us;
+    const uint32_t liars = quorum_minority(check->members_count), heads = roster_heads(&machine->membership.roster),
+                   spared = checks_is_lasting(open) && heads < check->members_count ? quorum_minority(heads) : liars;
     uint32_t others[PART_REVEALED + 1] = {0};
     for (uint32_t i = 0; i < check->members_count; i++)
         others[member_set_has(&open->gone, check->members[i].place) ? PART_REVEALED : check->members[i].part] +=
             i != check->checker;
-    if (check->stage == CHECK_COMMITTING && others[PART_NONE] <= liars &&
+    if (check->stage == CHECK_COMMITTING && others[PART_NONE] <= spared &&
         check->members[check->checker].part != PART_NONE)
         check->stage = CHECK_REVEALING;
     if (check->stage != CHECK_REVEALING) return;
@@ -284,7 +288,7 @@ static void checks_settle(struct machine *machine, struct topic_slot *topic, con
     struct writer writer = writer_of(machine->scratch, GROUP_CHECK_BYTES_MAX);
     struct group_check *check = &topic->open.record;
     struct hash hash;
-    checks_advance_draw(&topic->open, machine->setting.now_us, checks_turn_us(topic));
+    checks_advance_draw(machine, &topic->open, checks_turn_us(topic));
     if (check->stage != CHECK_FINAL && checks_must_lapse(machine, topic)) check->stage = CHECK_LAPSED;
     if (check->stage < CHECK_FINAL) return;
     check->ended_us = machine->setting.now_us;

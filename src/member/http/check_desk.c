@@ -12,6 +12,8 @@ enum {
     DESK_PATIENCE_MS = 10000, /* for one box from peers, and before a job that has failed is tried again */
     DESK_FRESH_MS = 2000,     /* for which a product that nobody has taken yields to no other job */
     DESK_KEPT_MS = 30000,
+    DESK_REST_MS = 2000, /* before it looks for missing ballots again; this doubles */
+    DESK_DOUBLINGS_MAX = 7,
 };
 
 struct desk_job {
@@ -60,8 +62,12 @@ static void desk_note_result(const struct desk_job *job) {
     struct check_note *note =
         check_notes_take(&job->http->desk.notes, http_machine(job->http), slice_of_text(link->topic), link->jury);
     if (note == NULL) return;
-    if (job->file.check.stage < CHECK_FINAL) note->without_ballots = job->status == STATUS_MISSING ? link->number : 0;
-    if (job->product != PRODUCT_AUDIT) return;
+    const bool is_open = job->file.check.stage < CHECK_FINAL, is_missing = job->status == STATUS_MISSING;
+    if (!is_open && job->product != PRODUCT_AUDIT) return;
+    note->rests_until_ms = is_missing ? uv_now(job->http->loop) + ((uint64_t)DESK_REST_MS << note->misses) : 0;
+    note->misses = is_missing ? note->misses + (note->misses < DESK_DOUBLINGS_MAX) : 0;
+    if (is_open) note->without_ballots = is_missing ? link->number : 0;
+    if (is_open || is_missing) return;
     note->audited = link->number;
     if (job->status == STATUS_OK) note->differing = 0;
     if (job->status == STATUS_DIVERGED) note->differing = link->number;
@@ -151,7 +157,7 @@ static void desk_submit(struct http *http, const struct text *item) {
 
 static void desk_tend_summary(struct http *http, struct check_desk *desk) {
     const struct desk_job *job = desk->jobs[0];
-    if (job == NULL || job->product == PRODUCT_AUDIT) {
+    if (job == NULL || job->product != PRODUCT_SUMMARY) {
         const struct open_check *owed = desk_find_owed(http, &desk->next_jury);
         if (owed != NULL || (job != NULL && job->stage == JOB_DONE)) desk_drop(&desk->jobs[0]);
         if (owed != NULL) desk->jobs[0] = desk_new_job(http, &owed->record, PRODUCT_SUMMARY);
@@ -176,7 +182,10 @@ static struct desk_job *desk_new_audit(struct http *http, const struct record_to
     uint64_t leaf;
     if (open != NULL && open->record.is_strict && note->first_strict == 0)
         note->first_strict = open->record.link.number;
-    if (note->audited == number || http->desk.jobs[0] != NULL) return NULL;
+    if (http->desk.jobs[0] != NULL || uv_now(http->loop) < note->rests_until_ms) return NULL;
+    if (open != NULL && note->without_ballots == open->record.link.number)
+        return desk_new_job(http, &open->record, PRODUCT_SAMPLE);
+    if (note->audited == number) return NULL;
     const enum status status =
         jury_find_check(&http_index(http)->source, machine_checks(machine, jury->name), number, &leaf, &check);
     if (status != STATUS_OK) return NULL;
@@ -186,12 +195,16 @@ static struct desk_job *desk_new_audit(struct http *http, const struct record_to
 
 static void desk_tend_audits(struct http *http, struct check_desk *desk) {
     const struct machine *machine = http_machine(http);
-    if (desk->audited_height == machine_height(machine) || http->is_closing) return;
+    const uint64_t now_ms = uv_now(http->loop);
+    const bool is_fresh = desk->audited_height == machine_height(machine) && now_ms < desk->audited_ms + DESK_REST_MS;
+    if (is_fresh || http->is_closing) return;
     for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);) {
         struct desk_job *job = topic.record.checks.opened > 0 ? desk_new_audit(http, &topic.record) : NULL;
         if (job != NULL) desk->jobs[0] = job;
     }
-    if (desk->jobs[0] == NULL) desk->audited_height = machine_height(machine);
+    if (desk->jobs[0] != NULL) return;
+    desk->audited_height = machine_height(machine);
+    desk->audited_ms = now_ms;
 }
 
 /* The desk. */

@@ -1,6 +1,7 @@
 /* Each member owes the group a summary of every answered spot check, and readers want samples and tables. None is stored: all are computed from
  * the log (index/check_file.h). The **desk** gathers for one job at a time, and has a thread of the loop's pool do the computing.
  * While it owes nothing, it **audits** each jury's last final check: it computes that summary, and notes if the group's is another.
+ * It also keeps looking for ballots that were missing, since a peer that has them may come back.
  *
  * Invariant: the summary has a place and a thread of its own, and comes first, so no reader can hold it up. */
 #ifndef HTTP_CHECK_DESK_H
@@ -11,13 +12,13 @@
 
 struct http;
 
-/* The first is for the summary, or for an audit. */
+/* The first is for the summary, or for work that the desk gives itself. */
 enum { DESK_JOBS = 4 };
 
 struct check_desk {
     struct desk_job *jobs[DESK_JOBS];
-    uint32_t next_jury;      /* where the search for a summary that is owed goes on */
-    uint64_t audited_height; /* at which it last found nothing to audit */
+    uint32_t next_jury;                  /* where the search for a summary that is owed goes on */
+    uint64_t audited_height, audited_ms; /* when it last found nothing to audit */
     struct check_notes notes;
 };
 

@@ -5,12 +5,14 @@
 
 #include "machine/check_reads.h"
 
-/* All but the first two are numbers of checks, or 0. */
 struct check_note {
     char topic[TOPIC_NAME_BYTES_MAX + 1];
     uint64_t jury;
+    uint64_t rests_until_ms; /* after ballots were missing */
+    uint32_t misses;         /* in a row */
+    /* Numbers of checks, or 0. */
     uint64_t first_strict; /* the first that it saw open with a strict finding */
-    uint64_t audited;      /* the last final one that it has tried to compute */
+    uint64_t audited;      /* the last final one that it has computed */
     uint64_t differing;    /* until a later one agrees */
     uint64_t without_ballots;
 };

@@ -235,11 +235,14 @@ static enum status spot_member_send(struct spot_group *group, json_t *body, stru
     if (option_given(group->session->run.invocation, SPOT_INSIST))
         return spot_member_call(group, "/answers?ack=committed", body, reply);
     const enum status status = spot_member_call(group, "/answers?ack=committed&doubt=true", json_incref(body), reply);
-    const char *doubt = status != STATUS_OK ? strstr(importer->error.text, "doubt") : NULL;
-    const bool is_doubtful = doubt != NULL && strcmp(importer->error.name, status_name(STATUS_CONFLICT)) == 0;
-    if (doubt != NULL && !is_doubtful) return spot_member_call(group, "/answers?ack=committed", body, reply);
+    const char *said = status != STATUS_OK ? importer->error.text : "", *doubt = strstr(said, "doubtful answers:");
+    if (strstr(said, "doubt: there is no such argument") != NULL) {
+        importer_note(importer,
+                      "this member's release can't hold the answers against the votes before it sends them");
+        return spot_member_call(group, "/answers?ack=committed", body, reply);
+    }
     json_decref(body);
-    return !is_doubtful
+    return doubt == NULL
                ? status
                : importer_fail(
                      importer, STATUS_CONFLICT,
@@ -284,12 +287,18 @@ enum status spot_member_abandon(struct spot_group *group) {
     group->number = (uint64_t)reply_whole(reply.json, "open");
     if (status == STATUS_OK && group->number == 0)
         status = importer_fail(importer, STATUS_NOT_FOUND, "this jury has no open spot check");
+    const json_t *open = json_array_get(json_object_get(reply.json, "spot_checks"), 0);
+    if (status == STATUS_OK && json_object_get(open, "abandoned_by") == NULL)
+        status = importer_fail(importer, STATUS_OLDER_RULES,
+                               "abandoning a spot check needs rules 12, which this member's release does not know");
     if (status == STATUS_OK) status = spot_member_call(group, "/abandon?ack=committed", json_object(), &reply);
     if (status == STATUS_OK && reply.status == 202)
         status = importer_fail(importer, STATUS_NOT_FINAL,
                                "the group has not executed that yet; see `credimus status`, and try again");
     if (status == STATUS_OK) status = spot_member_call(group, "", NULL, &reply);
     const char *stage = reply_text(reply.json, "stage", "");
+    if (status == STATUS_OK && strcmp(stage, "final") == 0)
+        status = importer_fail(importer, STATUS_CONFLICT, "that spot check has become final meanwhile");
     if (status == STATUS_OK && group->session->run.invocation->json)
         command_print_json(json_incref(reply.json), JSON_COMPACT);
     else if (status == STATUS_OK && strcmp(stage, "lapsed") == 0)

@@ -268,15 +268,19 @@ static enum status desk_decide(struct spot_desk *desk) {
     return STATUS_OK;
 }
 
+/* A group keeps the closing itself. If the member doubts the answers, nothing was sent or seen, so they can still be mended. */
 static bool desk_close(struct spot_desk *desk) {
+    const bool is_groups = desk->votes->numbers != NULL;
     uint32_t classes = 0;
     if (desk->undecided != NULL) return true;
     for (uint32_t place = 0; place < desk->count; place++) classes += desk_answer_at(desk, place) >= 0;
     if (desk_count_answers(desk) < desk->count) return desk_refuse(desk, "the sample is unfinished");
     if (classes == 0) return desk_refuse(desk, "no case of the sample has one of the classes");
-    if (!desk->is_closed && spot_write(desk->outputs, SPOT_FILE_REVIEW) != COMMAND_DONE) return false;
-    desk->is_closed = true;
-    return desk_decide(desk) == STATUS_OK || desk_refuse(desk, desk->session->run.importer.error.text);
+    if (!desk->is_closed && !is_groups && spot_write(desk->outputs, SPOT_FILE_REVIEW) != COMMAND_DONE) return false;
+    const enum status status = desk_decide(desk);
+    desk->is_closed = !is_groups || status != STATUS_CONFLICT || desk->table->group->certified != NULL;
+    if (status != STATUS_OK) return desk_refuse(desk, desk->session->run.importer.error.text);
+    return !is_groups || spot_write(desk->outputs, SPOT_FILE_REVIEW) == COMMAND_DONE;
 }
 
 /* The case that a call names. With a `step`, it passes over those that other tabs have. */

@@ -198,11 +198,16 @@ static void deliver_print_cases(const struct delivery *delivery) {
                       ". The earlier ones count, since a ballot can't be changed",
                       delivery->different);
     if (lost > 0) importer_note(delivery->importer, "%s", delivery->why);
-    if (delivery->accepted > delivery->refused) return;
+}
+
+/* A daily job that sends an old file would otherwise lose its day unseen. For a list, an unchanged file is ordinary. */
+static void deliver_warn_if_nothing(const struct delivery *delivery) {
+    const bool has_rounds = delivery->calibration != NULL || delivery->is_jury || delivery->is_series;
+    if (!has_rounds || delivery->accepted > delivery->refused || delivery->retracted > 0) return;
     (void)fflush(stdout);
     importer_note(
         delivery->importer, "warning: nothing was accepted%s",
-        delivery->duplicates > 0
+        delivery->duplicates > 0 && !delivery->is_series
             ? ". If these cases are new, they need new ids; otherwise this is a file that was imported before"
             : "");
 }
@@ -220,6 +225,7 @@ enum status deliver_report(const struct delivery *delivery, const struct tally *
         (delivery->calibration != NULL ? deliver_print_cases : deliver_print)(delivery);
     if (!delivery->enough && !delivery->importer->is_json)
         importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
+    if (!delivery->importer->is_json) deliver_warn_if_nothing(delivery);
     const bool is_in_vain =
         delivery->former > 0 && delivery->former == delivery->accepted + delivery->duplicates + delivery->skipped;
     return delivery->enough && delivery->refused == delivery->late && !is_in_vain
