@@ -49,7 +49,7 @@ def a_spoiled_sheet_is_questioned(group: Cluster, chance: random.Random) -> None
             (lambda it: it[1:] + it[:1], "slipped by one row"),
             (lambda it: it[-1:] + it[:-1], "slipped by one row"),
             (sorted, "sorted alone"),
-            (swapped, "members look wrong"),
+            (swapped, "classes swapped"),
         ):
             fill(spoil)
             said = group.run(*words, "--sample", str(sheet), expect=1)

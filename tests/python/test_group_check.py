@@ -66,7 +66,8 @@ class GroupChecks(unittest.TestCase):
             self.assertRaises(ValueError, checker.answer_spot_check, check, bad)
         slipped = answers[1:] + answers[:1]
         self.assertRaisesRegex(Refused, "doubtful", checker.answer_spot_check, check, slipped, doubt=True)
-        self.assertEqual(MEMBERS[1].abandon_spot_check("pay", check.number).stage, "answering")
+        voted = MEMBERS[1].abandon_spot_check("pay", check.number)
+        self.assertEqual((voted.stage, voted.abandoned_by), ("answering", ("m1",)))
         final = checker.answer_spot_check(check, series[::-1], doubt=True)
         self.assertRaisesRegex(Refused, "is final", checker.abandon_spot_check, "pay", check.number)
         self.assertEqual(checker.answer_spot_check(check, answers), final)

@@ -58,7 +58,7 @@ enum status check_doubt_answers(const struct group_check *check, const int8_t *a
         if (score.votes < DOUBT_VOTES_LEAST) continue;
         const bool is_shifted = doubt_exceeds(score.shifted, score.right, score.votes);
         judged++;
-        shifted += is_shifted;
+        shifted += is_shifted && doubt_exceeds(score.shifted, score.by_chance, score.votes);
         wrong += is_shifted || doubt_is_hopeless(&score);
         all_votes += score.votes;
         all_right += score.right;
