@@ -154,7 +154,7 @@ def go_on_without(group: Cluster, *places: int) -> str:
     return said
 
 
-def a_shrunken_group_does_not_let_its_checker_draw_alone(group: Cluster, chance: random.Random) -> None:
+def a_draw_outlasts_a_successor_without_other_members(group: Cluster, chance: random.Random) -> None:
     jury = CheckedJury(group, "halved")
     number = freeze_a_draw(jury, chance)["number"]
     assert "spot check" not in go_on_without(group, 2, 3)
@@ -294,7 +294,7 @@ def main() -> None:
         a_check_whose_ballots_are_lost_makes_way,
         ballots_that_come_back_end_the_trouble,
         a_draw_outlasts_a_new_key_while_a_member_is_down,
-        a_shrunken_group_does_not_let_its_checker_draw_alone,
+        a_draw_outlasts_a_successor_without_other_members,
         a_successor_without_the_checker_lets_its_check_lapse,
     ):
         with Cluster(4, engine="native") as group:

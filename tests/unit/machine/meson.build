@@ -8,7 +8,7 @@ endforeach
 machine_stage = files('stage.c')
 machine_stage_dep = declare_dependency(
   link_whole: static_library('machine_stage', machine_stage, dependencies: [machine_dep, cmocka]))
-foreach name : ['budgets', 'covers', 'epochs', 'juries', 'levels', 'members', 'monotone', 'opposition', 'promise', 'readings', 'room', 'rounds', 'standing', 'topics', 'extents']
+foreach name : ['budgets', 'covers', 'draws', 'epochs', 'juries', 'levels', 'members', 'monotone', 'opposition', 'promise', 'readings', 'room', 'rounds', 'standing', 'topics', 'extents']
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', dependencies: [machine_world_dep, machine_stage_dep, machine_dep, cmocka]),
     suite: ['machine'] + (name in ['budgets', 'covers', 'room'] ? ['slow'] : []))
 endforeach
