@@ -53,6 +53,10 @@ class Rivals(Files):
                 for line in SPOT, FIT:
                     self.refuses(line, rf"truth:\d+: .*either may be the truth.*--column truth={new}")
 
+    def test_the_first_advice_is_no_prediction(self) -> None:
+        self.answers(y_true=self.truth, y_pred=self.noisy(0.15))
+        self.refuses(SPOT, r'releases took "y_true"\); choose --column truth=y_true or')
+
     def test_a_members_votes_are_neither_the_truth_nor_a_rival(self) -> None:
         self.answers(prediction=self.votes["b"], gold=self.truth)
         self.reads_the_truth(warning=None)
@@ -188,6 +192,8 @@ class Work(Files):
         line = "combine a --kind jury --hypotheses 0,1"
         advice = self.call(line, 1).stderr.split("add ")[-1].split(";")[0]
         self.assertEqual(list(self.outcomes(f"{line} {advice}")), ["x", "y", "z", "w"])
+        line = "spot-check a --hypotheses 0,1 --map=-1=skip --witnesses 1 --draw 2 -o sample"
+        self.assertIn("since no member names them: 1", self.call(line).stderr)
 
 
 class EarlierSamples(Files):
@@ -227,6 +233,15 @@ class EarlierSamples(Files):
         self.write("a", [*rows, *((it, "cat") for it in ids.values())])
         table = self.sample("a")
         self.write("a", [*rows, *((it, "cat") for it in ids)], "xlsx")
+        self.gives(table, "a", "0.8.0")
+
+    def test_a_spreadsheets_error_was_a_class_in_0_8(self) -> None:
+        cells = {f"x{i}": "#REF!" for i in range(9)}
+        self.write("a", [("id", "prediction"), *(self.truth | cells).items()])
+        table = self.sample("a --hypotheses '#REF!,cat,dog,fox'")
+        self.gives(table, "a", "0.8.0")
+        errors = dict.fromkeys(cells, b' t="e"><v>#REF!</v>')
+        self.write("a", [("id", "prediction"), *self.truth.items(), *errors.items()], "xlsx")
         self.gives(table, "a", "0.8.0")
 
     def test_a_skip_was_a_vote_in_0_8(self) -> None:

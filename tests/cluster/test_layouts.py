@@ -372,6 +372,27 @@ class Pinning(Files):
             (self.folder / "a").write_text(f"{header}\nc1,{cells}\n")
             self.call(f"{JURY} --hypotheses cat,dog,fox --save-layout saved", 1)
             self.assertEqual([it["name"] for it in self.saved()["layouts"][0]["columns"]], header.split(","))
+            (self.folder / "saved").unlink()
+
+    def test_a_draft_replaces_no_layout(self) -> None:
+        self.call(f"{JURY} --save-layout saved")
+        saved = self.saved()
+        (self.folder / "b").unlink()
+        self.assertIn("saved stays as it is", self.call(f"{JURY} --save-layout saved", 1).stderr)
+        self.assertEqual(self.saved(), saved)
+
+    def test_a_file_without_rows_is_called_that(self) -> None:
+        for text, cause in ("", "b is empty"), ("id,prediction\n", "b:1: the table has no rows"):
+            (self.folder / "b").write_text(text)
+            for line in JURY, f"spot-check a b c {CHECK}":
+                self.refuses(line, cause)
+
+    def test_tags_in_another_order_get_a_warning(self) -> None:
+        self.lay_out(["a#b", "b#a", "a#c"])
+        said = self.call(JURY).stderr
+        self.assertEqual(said.count("the same tags in another order"), 1)
+        advice = said.split("another order, add ")[1].splitlines()[0]
+        self.assertEqual(set(self.outcomes(f"{JURY} {advice}").values()), {"a#b", "a#c"})
 
     def test_other_columns_can_be_ignored_but_no_marking(self) -> None:
         for form in ",", "jsonl":

@@ -76,13 +76,19 @@ int layout_options_save(struct engine_run *run) {
     return layout_options_write(layouts_save(layouts, &run->importer.guide, NULL));
 }
 
-/* The draft also has the files that were not reached, so that one edit cures the whole run. */
+/* The draft also has the files that were not reached, so that one edit cures the whole run. It replaces nothing, since a job that fails once
+ * must not cost a layout that somebody has edited. */
 int layout_options_refuse(struct engine_run *run, enum status status) {
     const struct invocation *invocation = run->invocation;
     const struct importer *importer = &run->importer;
     const char *path = option_named(invocation, "save-layout");
     if (status == STATUS_OK || path == NULL || importer->layouts == NULL || status == STATUS_USAGE)
         return engine_exit(run, status);
+    struct stat about;
+    if (stat(path, &about) == 0 && S_ISREG(about.st_mode) && about.st_size > 0) {
+        importer_note(importer, "%s stays as it is; for a draft, give --save-layout a new name", path);
+        return engine_exit(run, status);
+    }
     json_t *hypotheses = evidence_list(option_named(invocation, "hypotheses"), ',');
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
         layouts_draft(importer, invocation->arguments[i], hypotheses, false);

@@ -78,7 +78,10 @@ static json_t *spot_report_begin(struct spot_outputs *outputs) {
     struct slice output = slice_of_text(option_text(outputs->session->run.invocation, SPOT_OUTPUT, ""));
     if (scan_suffix(&output, ".html"))
         known_warn(outputs->session->warnings, "-o writes a table in CSV; for a report in HTML, give --report FILE");
-    if (left_out > 0)
+    if (left_out > 0 && draw->stamp.witnesses == 1)
+        known_warn(outputs->session->warnings, "subjects that are left out, since no member names them: %zu",
+                   left_out);
+    else if (left_out > 0)
         known_warn(outputs->session->warnings,
                    "subjects that are left out, since fewer than %u members name them (--witnesses): %zu",
                    draw->stamp.witnesses, left_out);

@@ -71,6 +71,7 @@ enum status input_grouped_rows(struct importer *importer, struct input *input, s
                              ? upload_from_csv(input->text, input->bytes, reading, &upload, &blame)
                              : upload_from_json(input->text, input->bytes, reading, &upload, &blame);
     upload_free(&upload);
+    if (status != STATUS_OK && input->bytes == 0) return importer_fail(importer, status, "%s is empty", input->name);
     if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
     importer->choices_met |= reading->choices_met;
     layouts_print_warnings(importer);

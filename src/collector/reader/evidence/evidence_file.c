@@ -427,6 +427,8 @@ static enum status evidence_take_rows(struct evidence_file *file, struct sheet *
         !(file->row.has[COLUMN_QUESTION] && file->survey.rows > 0 && file->row.has[COLUMN_REMARK])) {
         /* A broken first row has left nothing to survey. */
         enum status status = sheet_next(sheet, &(struct sheet_row){0}, ret_blame);
+        if (status == STATUS_NOT_FOUND && file->reading->predict != NULL)
+            return blame_line(ret_blame, record->line, STATUS_BAD_VALUE, "the table has no rows below this header");
         return status == STATUS_OK || status == STATUS_NOT_FOUND ? evidence_refuse_lack(file, ret_blame) : status;
     }
     if (file->upload != NULL) TRY(evidence_take_zone(file, ret_blame));

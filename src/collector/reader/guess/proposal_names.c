@@ -113,6 +113,34 @@ static void proposal_warn_of_odd_cells(struct proposal_review *proposal, const j
     }
 }
 
+static bool proposal_has_tags(struct slice label, struct slice tags) {
+    bool has = true;
+    while (tags.bytes > 0 && has) {
+        const struct slice tag = scan_until(&tags, "#");
+        has = false;
+        for (struct slice rest = label; rest.bytes > 0;) has |= slice_equal(scan_until(&rest, "#"), tag);
+    }
+    return has;
+}
+
+/* doccano joins a case's tags with "#", in the order in which they were clicked. */
+static void proposal_warn_of_tags(struct proposal_review *proposal, const json_t *classes) {
+    for (uint32_t h = 0; h < json_array_size(classes); h++) {
+        for (uint32_t earlier = 0; earlier < h; earlier++) {
+            const struct slice one = vote_hypothesis(classes, earlier), other = vote_hypothesis(classes, h);
+            if (one.bytes != other.bytes || !proposal_has_tags(one, other) || !proposal_has_tags(other, one))
+                continue;
+            struct blame text;
+            (void)blame_line(&text, 0, STATUS_OK,
+                             "\"%s\" and \"%s\" are two classes. If they are the same tags in another order, add ",
+                             proposal_shown(one).text, proposal_shown(other).text);
+            advice_map(&text, (struct column){0}, other, (const char *)one.data);
+            proposal_warn(proposal, json_string(text.text));
+            break;
+        }
+    }
+}
+
 enum status proposal_check_names(struct layouts *layouts, size_t members, const char **ret_file,
                                  struct blame *ret_blame) {
     struct proposal_review *proposal = layouts->proposal;
@@ -129,6 +157,7 @@ enum status proposal_check_names(struct layouts *layouts, size_t members, const 
     proposal_warn_of_spelling(proposal, layouts->classes);
     proposal_warn_of_own_words(proposal, layouts->classes, members);
     proposal_warn_of_odd_cells(proposal, layouts->classes);
+    proposal_warn_of_tags(proposal, layouts->classes);
     return STATUS_OK;
 }
 

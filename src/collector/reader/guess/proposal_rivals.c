@@ -213,11 +213,13 @@ static enum status rivals_refuse(struct row_memory *memory, struct column truth,
     label_list_doubt(&memory->labels, rival->column->column);
     (void)blame_line(
         ret_blame, rival->line, STATUS_CONFLICT,
-        "the columns \"%s\" and \"%s\" differ here, and either may be the truth (earlier releases took the first); choose ",
-        proposal_shown(truth.name).text, proposal_shown(rival->column->column.name).text);
-    advice_column(ret_blame, COLUMN_TRUTH, rival->column->column);
+        "the columns \"%s\" and \"%s\" differ here, and either may be the truth (earlier releases took \"%s\"); choose ",
+        proposal_shown(truth.name).text, proposal_shown(rival->column->column.name).text,
+        proposal_shown(truth.name).text);
+    /* People take the first advice, so that is never a prediction. */
+    advice_column(ret_blame, COLUMN_TRUTH, rival->signs.is_predicted ? truth : rival->column->column);
     advice_add(ret_blame, " or ");
-    advice_column(ret_blame, COLUMN_TRUTH, truth);
+    advice_column(ret_blame, COLUMN_TRUTH, rival->signs.is_predicted ? rival->column->column : truth);
     return STATUS_CONFLICT;
 }
 

@@ -109,12 +109,19 @@ static bool survey_add_list(struct survey_column *column, struct slice value) {
     return true;
 }
 
+/* Until 0.8.0, a spreadsheet's errors other than "#N/A" were labels, and so a stored sample may have one as a class. */
+static bool survey_abstains(const struct guide *guide, struct slice value) {
+    return meaning_abstains(value) &&
+           (value.data[0] != '#' || guide_release(guide) == RELEASE_LATEST || words_are(value, "#n/a"));
+}
+
 /* `value` is what the guide makes of that which is `written`, and `score` is the latter as a number. */
-static void survey_add_cell(struct survey_column *column, struct slice written, double score, struct slice value) {
+static void survey_add_cell(struct survey_column *column, const struct guide *guide, struct slice written,
+                            double score, struct slice value) {
     uint64_t us;
     struct subject subject;
     const bool is_score = !isnan(score);
-    if (value.bytes == 0 || ((value.data != written.data || !is_score) && meaning_abstains(value))) return;
+    if (value.bytes == 0 || ((value.data != written.data || !is_score) && survey_abstains(guide, value))) return;
     survey_add_score(column, score);
     column->scores += is_score;
     column->numbers +=
@@ -202,7 +209,7 @@ void survey_add(struct survey *survey, const struct evidence_row *row, const str
         const double score = survey_score_of(written);
         if (survey->rows <= SURVEY_ROWS) survey_add_early(column, survey->rows - 1, written, score);
         if (row->roles[i] != COLUMN_TIME || value.bytes == 1 || scan_before(value, SCAN_DIGITS).bytes == value.bytes)
-            survey_add_cell(column, written, score, value);
+            survey_add_cell(column, guide, written, score, value);
         scores[column - survey->columns] = score;
         words[column - survey->columns] = value;
     }

@@ -241,11 +241,11 @@ static void workbook_open_cell(struct workbook *book, const char **attributes) {
     if (column <= book->cell.column || book->cell.row == 0) workbook_refuse_damage(book);
     book->cell.column = column;
     book->style = style < book->styles_count ? book->styles[style] : 0;
-    book->type = type[0] == '\0' || type[0] == 'n' ? WORKBOOK_NUMBER
-                 : strcmp(type, "s") == 0          ? WORKBOOK_SHARED
-                 : type[0] == 'b'                  ? WORKBOOK_BOOLEAN
-                 : type[0] == 'e'                  ? WORKBOOK_ERROR
-                                                   : WORKBOOK_STRING;
+    book->type = type[0] == '\0' || type[0] == 'n'       ? WORKBOOK_NUMBER
+                 : strcmp(type, "s") == 0                ? WORKBOOK_SHARED
+                 : type[0] == 'b'                        ? WORKBOOK_BOOLEAN
+                 : type[0] == 'e' && !book->is_as_stored ? WORKBOOK_ERROR
+                                                         : WORKBOOK_STRING;
     book->has_formula = book->has_result = book->is_inline = false;
     book->cell.clock_bytes = 0;
 }
