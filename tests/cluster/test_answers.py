@@ -202,7 +202,7 @@ class EarlierSamples(Files):
     def sample(self, files: str) -> str:
         self.call(f"spot-check {files} --draw 60 --seed 1 --one-in 5 -o sample")
         head, *rows = csv.reader((self.folder / "sample").read_text().splitlines())
-        self.write("sample", [head, *((s, self.truth.get(s, "cat"), *rest) for s, _, *rest in rows)])
+        self.write("sample", [head, *((s, self.truth.get(s.lstrip("'"), "cat"), *rest) for s, _, *rest in rows)])
         return self.call(f"spot-check {files} --sample sample --one-in 5").stdout
 
     def gives(self, table: str, files: str, release: str) -> None:
@@ -234,6 +234,21 @@ class EarlierSamples(Files):
         table = self.sample("a")
         self.write("a", [*rows, *((it, "cat") for it in ids)], "xlsx")
         self.gives(table, "a", "0.8.0")
+
+    def test_other_workbooks_keep_the_ids_of_0_8(self) -> None:
+        self.truth = {f"{i + 1.1:.17g}": it for i, it in enumerate(self.truth.values())}
+        cells = {s: f"><v>{s}</v>".encode() for s in self.truth}
+        self.write("a", [("id", "prediction"), *self.truth.items()])
+        table = self.sample("a")
+        head, *rows = csv.reader((self.folder / "sample").read_text().splitlines())
+        self.write("a", [("id", "prediction"), *((cells[s], it) for s, it in self.truth.items())], "xlsx")
+        self.write("sample", [head, *((cells[s.lstrip("'")], *rest) for s, *rest in rows)], "xlsx")
+        self.gives(table, "a", "0.8.0")
+        self.write("sample", [head, *((s, "", *rest) for s, _, *rest in rows)])
+        self.write("truth", [("id", "truth"), *((cells[s], it) for s, it in self.truth.items())], "xlsx")
+        self.gives(table, "a --answers truth", "0.8.0")
+        self.write("truth", [("id", "truth"), ("x", b"><f>A1</f>")], "xlsx")
+        self.refuses("spot-check a --sample sample --answers truth", "truth:2: .*never computed")
 
     def test_a_spreadsheets_error_was_a_class_in_0_8(self) -> None:
         cells = {f"x{i}": "#REF!" for i in range(9)}

@@ -42,7 +42,9 @@ struct importer {
     const char *sheet;
     json_t *sheets;
     bool has_read_workbook; /* of votes or answers */
-    uint64_t choices_met;   /* a bit for each of the guide's choices of rows whose column some file has had */
+    bool
+        keeps_stored_cells; /* an earlier release's sample has its subjects as that has spelled the cells of workbooks */
+    uint64_t choices_met; /* a bit for each of the guide's choices of rows whose column some file has had */
     struct import_error error;
 };
 

@@ -93,6 +93,12 @@ static enum status input_read_workbook(const struct importer *importer, struct i
         found = importer->sheet;
         status = workbook_read(file, found, is_as_stored, ret_text, &input->bytes, ret_blame);
     }
+    /* Only after today's reading, which refuses formulas that were never computed. */
+    if (status == STATUS_OK && importer->keeps_stored_cells && !is_as_stored) {
+        free(*ret_text);
+        *ret_text = NULL;
+        status = workbook_read(file, found, true, ret_text, &input->bytes, ret_blame);
+    }
     if (status == STATUS_TOO_MANY && importer->sheets != NULL) {
         sheets = workbook_list_sheets(file);
         MUST(json_array_extend(importer->sheets, sheets));

@@ -7,13 +7,15 @@
 #include "import/jury/known.h"
 #include "reader/layout/layouts.h"
 
+static bool spot_is_plain_file(const char *place) {
+    struct stat about;
+    return strcmp(place, "-") != 0 && stat(place, &about) == 0 && S_ISREG(about.st_mode);
+}
+
 static bool spot_can_read_again(const struct spot_sample *sample) {
     const struct invocation *invocation = sample->session->run.invocation;
-    struct stat about;
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
-        if (strcmp(invocation->arguments[i], "-") == 0 || stat(invocation->arguments[i], &about) != 0 ||
-            !S_ISREG(about.st_mode))
-            return false;
+        if (!spot_is_plain_file(invocation->arguments[i])) return false;
     return true;
 }
 
@@ -48,6 +50,17 @@ static bool spot_try_release(struct spot_sample *sample, struct spot_votes *vote
     return fits;
 }
 
+/* From here on, the sample and the answers name their cases as the members' workbooks now do. */
+static enum status spot_keep_stored_cells(struct spot_sample *sample) {
+    sample->session->run.importer.keeps_stored_cells = true;
+    const char *place = sample->session->run.invocation->values[SPOT_SAMPLE];
+    if (!sample->input.is_workbook || place == NULL || !spot_is_plain_file(place)) return STATUS_OK;
+    free(sample->sheet.rows);
+    input_free(&sample->input);
+    sample->sheet = (struct sample_sheet){.stamp = sample->sheet.stamp};
+    return spot_load_sample(sample);
+}
+
 static enum status spot_add_way_back(struct importer *importer, enum status status, const char *way) {
     char *text = importer->error.text;
     const size_t used = strlen(text);
@@ -76,6 +89,7 @@ enum status spot_draw_as_drawn(struct spot_sample *sample, struct spot_votes *vo
                    : status;
     importer_note(importer, "%s fits these files only as %s has read them, so they are read again",
                   sample->input.name, names[release]);
+    if (importer->has_read_workbook) TRY(spot_keep_stored_cells(sample));
     importer->guide.release = release;
     status = spot_draw_from_files(sample, votes, ret_certificate);
     importer->guide.release = RELEASE_LATEST;
