@@ -9,8 +9,8 @@ wings = {
   'collector': {'sees': ['common', 'verify'], 'rooms': ['fit', 'reader', 'import']},
   'host': {'sees': ['common', 'verify'], 'rooms': ['fail2ban', 'follow', 'enforce']},
   'application': {'sees': ['common', 'verify'], 'rooms': ['session']},
-  'member': {'sees': ['common', 'verify', 'core'], 'rooms': ['disk', 'api', 'index', 'sightings', 'ledger', 'transport',
-    'http', 'abci', 'recovery', 'node']},
+  'member': {'sees': ['common', 'verify', 'core'], 'rooms': ['disk', 'api', 'index', 'sightings', 'desk', 'diagnosis',
+    'ledger', 'transport', 'http', 'abci', 'recovery', 'node']},
   'testing': {'sees': ['common', 'verify', 'core', 'host', 'member'], 'rooms': ['oracle', 'sim', 'lab']},
 }
 library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'conformal', 'verifier', 'arrays', 'library']

@@ -1,4 +1,4 @@
-/* Prints the problems that members report (http/causes.h), each with its remedy. */
+/* Prints the problems that members report (diagnosis/causes.h), each with its remedy. */
 #ifndef CMD_CAUSES_H
 #define CMD_CAUSES_H
 

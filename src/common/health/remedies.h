@@ -1,4 +1,4 @@
-/* A member only observes what is wrong, and names such causes in its status (http/causes.h). This says how bad each is, and what to do. */
+/* A member only observes what is wrong, and names such causes in its status (diagnosis/causes.h). This says how bad each is, and what to do. */
 #ifndef HEALTH_REMEDIES_H
 #define HEALTH_REMEDIES_H
 

@@ -7,11 +7,7 @@
 #ifndef HTTP_FOLLOWERS_H
 #define HTTP_FOLLOWERS_H
 
-#include <netinet/in.h>
-
-#include "home/tokens.h"
-#include "publish/overrides.h"
-#include "sightings/benefit.h"
+#include "diagnosis/upkeep.h"
 #include "text/text.h"
 
 struct http;
@@ -21,58 +17,10 @@ struct request;
 enum { FOLLOWERS_SET_SLOTS = 16, FOLLOWERS_NAMED_SETS = 512, FOLLOWERS_ANONYMOUS_SETS = 128 };
 enum { FOLLOWERS_MAX = FOLLOWERS_SET_SLOTS * (FOLLOWERS_NAMED_SETS + FOLLOWERS_ANONYMOUS_SETS) };
 
-struct follower_name {
-    char topic[TOPIC_NAME_BYTES_MAX + 1];
-    char token[TOKEN_NAME_BYTES_MAX + 1]; /* empty: none */
-    char address[INET6_ADDRSTRLEN];       /* empty: unknown */
-};
-
-enum { FOLLOWER_TROUBLE_BYTES = 256 };
-
-struct follower_progress {
-    uint64_t height, dropped_packets;
-    bool is_applied;                      /* its outlets have all that it has fetched */
-    char trouble[FOLLOWER_TROUBLE_BYTES]; /* printable ASCII; empty: none */
-    struct overrides_held held;
-};
-
-struct follower_visit {
-    struct follower_name name; /* filled up with zeros */
-    uint64_t height;
-    uint64_t first_us; /* by the wall clock */
-    uint64_t last_us;
-    uint64_t last_mono_us;
-    uint64_t visits;
-    /* Of its last request for the group's list. */
-    uint64_t asked_height, list_mono_us;
-    char unapplied[FOLLOWER_TROUBLE_BYTES]; /* its header, as printable ASCII; empty: none */
-    /* Monotonic: the first of its requests that have found it lacking, and no further than the one before; 0: there is none. */
-    uint64_t list_stalled_us, own_stalled_us;
-    /* Of its last request for the own list. */
-    unsigned own_version; /* 0: there was none */
-    uint64_t own_position, overrides_position;
-    uint64_t applied_position, applied_overrides, applied_height; /* the last that its outlets had */
-    bool knows_ends;                                              /* it is newer than 0.4.0 */
-    uint64_t own_mono_us;
-    struct follower_progress progress;
-    struct drop_counter drops;
-};
-
 /* Starts zeroed. */
 struct followers {
     struct follower_visit *slots[FOLLOWERS_MAX]; /* owned, or NULL */
     uint64_t forgotten;                          /* to make room */
-};
-
-/* What is wrong with the followers that have a token. */
-struct followers_health {
-    uint32_t failing;
-    const struct follower_visit *visit; /* one of those, until the next request */
-    const char *says;                   /* NULL: nothing */
-    bool is_ahead;                      /* of this member */
-    uint32_t silent;                    /* hosts */
-    const struct api_token *token;      /* of one of those */
-    uint64_t silent_us;
 };
 
 /* For a request for a whole list or a delta. */
@@ -87,9 +35,6 @@ const char *followers_trouble(const struct follower_visit *visit);
 const char *followers_state_name(struct http *http, const struct follower_visit *visit);
 bool followers_is_stuck(struct http *http, const struct follower_visit *visit);
 bool followers_is_ahead(struct http *http, const struct follower_visit *visit);
-#define FOLLOWERS_STUCK "keeps asking, and applies nothing"
-#define FOLLOWERS_AHEAD                                                                                              \
-    "has a list from beyond this member's height, and takes none of its changes. If this member is alone and was put back to an image, run `credimus group continue`"
 /* Whether a host of 0.3.0, which gets no overrides, has lately asked for the topic's own list. */
 bool followers_have_old_host(struct http *http, const char *topic);
 /* Whether the group has certified changes that the follower lacks, or it has a list from elsewhere. */

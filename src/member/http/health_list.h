@@ -3,7 +3,10 @@
 #ifndef HTTP_HEALTH_LIST_H
 #define HTTP_HEALTH_LIST_H
 
-#include "http/causes.h"
+#include "diagnosis/causes.h"
+
+struct http;
+struct request;
 
 /* GET /v1/health */
 void health_list_handle(struct request *request);

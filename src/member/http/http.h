@@ -27,6 +27,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "diagnosis/upkeep.h"
 #include "home/tokens.h"
 #include "http/https.h"
 #include "index/index.h"
@@ -56,13 +57,6 @@
 
 struct http;
 struct clock_guard;
-
-/* The state of the member's disk. */
-enum http_disk {
-    HTTP_DISK_ROOM,
-    HTTP_DISK_LOW,  /* new reports are refused; everything else works */
-    HTTP_DISK_FULL, /* the latest changes are waiting for space; only reads and lifts work */
-};
 
 /* The log entry that a receipt is for: a question's verdict or a batch's header. */
 struct http_entry {
@@ -105,23 +99,6 @@ void http_list_release(struct http_list *list);
 struct http_certificate {
     struct slice file;      /* without entries */
     struct http_list *list; /* NULL unless it proves one */
-};
-
-/* How much history the ledger holds. */
-struct http_kept {
-    uint64_t from;               /* the first height whose block and batches are kept */
-    uint64_t snapshot;           /* the height of the newest snapshot that is kept; 0: none */
-    uint64_t damaged;            /* rows that fail their hashes and are being refetched */
-    uint64_t mended;             /* rows repaired since startup */
-    uint64_t scrubbed;           /* log leaves checked by the current scan for damage */
-    uint64_t scrub_ended_us;     /* wall time when the last full scan finished; 0: never */
-    uint64_t remembers_since_us; /* what it accepted before then may have been lost with its ledger */
-    enum http_history {
-        HTTP_HISTORY_BOUNDED,
-        HTTP_HISTORY_BY_DEFAULT,
-        HTTP_HISTORY_BY_CHOICE
-    } history;                       /* or why it is not */
-    uint64_t used_bytes, free_bytes; /* by ledger and index, and on the disk; only without a bound */
 };
 
 /* The state of the connection to a peer. */

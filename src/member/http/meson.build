@@ -12,13 +12,13 @@ endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',
   command: [find_program('../../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../../scripts/embed'))
 
-http_needs = [index_dep, sightings_dep, health_dep, libuv, microhttpd, gnutls]
+http_needs = [index_dep, sightings_dep, desk_dep, diagnosis_dep, libuv, microhttpd, gnutls]
 http_lib = static_library('http', page_files,
-  'access.c', 'submitting.c', 'answer.c', 'arguments.c', 'joining.c', 'cache.c', 'carry.c', 'best.c', 'causes.c', 'certificates.c', 'guard.c', 'head.c',
+  'access.c', 'submitting.c', 'answer.c', 'arguments.c', 'joining.c', 'cache.c', 'carry.c', 'best.c', 'certificates.c', 'guard.c', 'head.c',
   'health_list.c', 'history.c', 'metrics.c', 'origin.c', 'page.c', 'passes.c', 'problems.c', 'proofs.c', 'proposals.c',
   'questions.c', 'reads.c', 'ready.c', 'receipts.c', 'report_proofs.c', 'resource.c', 'router.c', 'routes.c',
   'clock.c', 'contents.c', 'handshake.c', 'https.c', 'own_reports.c', 'dockets.c', 'verdicts.c',
-  'check_desk.c', 'check_notes.c', 'health_checks.c', 'health_dissent.c', 'late_asks.c', 'late_boxes.c', 'spot_checks.c',
+  'late_asks.c', 'late_boxes.c', 'spot_checks.c',
   'allowed.c', 'api_tls.c', 'applied.c',
   'audit.c', 'caller.c', 'enrolment.c', 'invitation.c', 'hosts.c', 'host_records.c', 'own_lists.c', 'sources.c', 'entries.c',
   'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',

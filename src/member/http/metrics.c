@@ -14,10 +14,6 @@ struct metric {
     uint64_t value;
 };
 
-void metrics_put_head(struct text *text, const char *name, const char *type, const char *help) {
-    text_format(text, "# HELP credimus_%s %s\n# TYPE credimus_%s %s\n", name, help, name, type);
-}
-
 static void metrics_put_all(struct text *text, const struct metric *metrics, size_t count) {
     for (size_t i = 0; i < count; i++) {
         metrics_put_head(text, metrics[i].name, metrics[i].type, metrics[i].help);
@@ -247,26 +243,9 @@ static const struct {
     {"member_questions_opened", "Questions that the member has revealed.", opened_of, true, 1},
 };
 
-/* Quotes, backslashes and line breaks are the only characters to escape, and names have none of the last. */
-void metrics_put_label(struct text *text, const char *name) {
-    for (; *name != '\0'; name++) {
-        if (*name == '"' || *name == '\\') text_put_text(text, "\\");
-        text_put(text, name, 1);
-    }
-}
-
 static void metrics_put_value(struct text *text, uint64_t value, double unit) {
     text_put_text(text, "\"} ");
     text_put_double(text, (double)value / unit);
-    text_put_text(text, "\n");
-}
-
-void metrics_put_of_member(struct text *text, const char *name, const struct roster *roster, uint32_t member,
-                           double value) {
-    text_format(text, "credimus_%s{member=\"%" PRIu32 "\",name=\"", name, member);
-    metrics_put_label(text, roster->names[member]);
-    text_put_text(text, "\"} ");
-    text_put_double(text, value);
     text_put_text(text, "\n");
 }
 

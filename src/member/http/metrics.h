@@ -3,6 +3,7 @@
 #ifndef HTTP_METRICS_H
 #define HTTP_METRICS_H
 
+#include "api/prometheus.h"
 #include "http/deltas.h"
 #include "http/http.h"
 #include "http/lists.h"
@@ -39,12 +40,5 @@ void metrics_put(struct text *text, struct replica *replica, struct replica_time
 void metrics_put_versions(struct text *text, struct replica *replica, const struct http_backend *backend);
 void metrics_put_consumers(struct text *text, const struct share_quotas *shares, const struct deltas *deltas);
 void metrics_put_topics(struct text *text, struct replica *replica, const struct objectors *objectors);
-
-/* For metrics that other files write: the lines before a family, and the escaped value of a label. */
-void metrics_put_head(struct text *text, const char *name, const char *type, const char *help);
-void metrics_put_label(struct text *text, const char *name);
-/* One line of a metric that is labelled by member. */
-void metrics_put_of_member(struct text *text, const char *name, const struct roster *roster, uint32_t member,
-                           double value);
 
 #endif

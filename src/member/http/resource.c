@@ -1,7 +1,7 @@
 /* What resources may ask of the server. */
 #include "http/resource.h"
 
-#include "http/causes.h"
+#include "diagnosis/causes.h"
 #include "http/state.h"
 
 const struct http_backend *http_backend(const struct http *http) { return &http->backend; }

@@ -4,7 +4,9 @@
 
 #include "api/form.h"
 #include "api/notes.h"
-#include "http/causes.h"
+#include "diagnosis/causes.h"
+#include "http/followers.h"
+#include "http/http.h"
 #include "http/request.h"
 #include "machine/topic_reads.h"
 

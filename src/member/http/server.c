@@ -221,8 +221,8 @@ static void server_on_pulse(uv_timer_t *timer) {
     is_more |= stances_step(http);
     is_more |= sources_step(http);
     late_asks_step(http);
-    check_desk_step(http);
-    is_more |= check_desk_is_due(http);
+    check_desk_step(&http->desk);
+    is_more |= check_desk_is_due(&http->desk);
     bool is_whole = follow_is_whole(http->index);
     if (http->index->publisher.passes != passes || (is_whole && http->awaits_index))
         http->has_news = http->has_news_for_reads = true;
@@ -234,7 +234,7 @@ static void server_on_pulse(uv_timer_t *timer) {
 
 void http_hurry(struct http *http) {
     uint64_t wait_ms = index_is_due(http->index) ? 0 : stream_patience_ms(http);
-    if (check_desk_is_due(http))
+    if (check_desk_is_due(&http->desk))
         wait_ms = num_min_u64(wait_ms, num_min_u64(PULSE_SOON_MS, uv_timer_get_due_in(&http->pulse)));
     if (wait_ms < PULSE_MS && !http->is_closing) (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
@@ -444,6 +444,7 @@ enum status http_open(const struct http_config *config, struct http **ret_http, 
     CHECK(http != NULL);
     http->port = port;
     init_handles(http);
+    spot_checks_open_desk(http);
     hosts_open(http, config->audit_directory);
     source_book_open(&http->sources.book, config->audit_directory);
     http->daemon = start_daemon(http, listener);

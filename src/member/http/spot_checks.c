@@ -9,9 +9,10 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "desk/check_desk.h"
 #include "http/arguments.h"
-#include "http/check_desk.h"
 #include "http/resource.h"
+#include "http/state.h"
 #include "http/write_answers.h"
 #include "index/jury_search.h"
 #include "publish/check_json.h"
@@ -21,6 +22,37 @@
 /* Less than the 30 s after which many clients give up. */
 enum { SPOT_CHECKS_WAIT_MS = 20000 };
 enum { SPOT_CHECKS_PAGE_MAX = 100 };
+
+/* The desk's ports. */
+
+static struct replica *spot_checks_replica(void *http) { return http_replica(http); }
+static struct replica_time spot_checks_now(void *http) { return http_now(http); }
+static void spot_checks_flush(void *http) { submitting_announce(http, 0); }
+
+static bool spot_checks_may_submit(void *http) {
+    enum status why;
+    return writes_are_possible(http, HTTP_DISK_LOW, &why);
+}
+
+static void spot_checks_wake(void *context, bool has_product) {
+    struct http *http = context;
+    if (has_product)
+        http->has_news_for_reads = true;
+    else
+        http_hurry(http);
+}
+
+void spot_checks_open_desk(struct http *http) {
+    http->desk.ports = (struct desk_ports){http,
+                                           http->loop,
+                                           &http->index->source,
+                                           http->self,
+                                           spot_checks_replica,
+                                           spot_checks_now,
+                                           spot_checks_may_submit,
+                                           spot_checks_flush,
+                                           spot_checks_wake};
+}
 
 /* Arguments. */
 
@@ -118,7 +150,7 @@ static bool spot_checks_find(struct request *request, struct found_check *found)
 /* Votes are wanted by a write, which can wait only for its items. */
 static bool spot_checks_get(struct request *request, const struct group_check *check, enum check_product product,
                             struct slice *ret_product) {
-    const enum status status = check_desk_ask(request->http, check, product, ret_product);
+    const enum status status = check_desk_ask(&request->http->desk, check, product, ret_product);
     if (status == STATUS_OK) return true;
     if (status == STATUS_MISSING && check->stage < CHECK_FINAL)
         answer_sentence(

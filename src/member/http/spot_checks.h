@@ -14,6 +14,9 @@ struct spot_checks_wanted {
 enum status spot_checks_key(struct request *request, struct slice key, struct refusal *ret_refusal) MUST_USE;
 extern const struct argument_kind spot_checks_until, spot_checks_limit, spot_checks_sample, spot_checks_doubt;
 
+struct http;
+void spot_checks_open_desk(struct http *http);
+
 void spot_checks_handle_list(struct request *request);
 void spot_checks_handle_one(struct request *request);
 void spot_checks_handle_certificate(struct request *request);

@@ -3,8 +3,8 @@
 #define HTTP_STATE_H
 
 #include "api/events.h"
+#include "desk/check_desk.h"
 #include "http/audit.h"
-#include "http/check_desk.h"
 #include "http/guard.h"
 #include "http/late_asks.h"
 #include "http/metrics.h"

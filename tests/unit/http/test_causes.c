@@ -1,5 +1,5 @@
 /* What is said to be wrong with a member: each cause beside the nearest situation that is none. */
-#include "http/causes.h"
+#include "diagnosis/causes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

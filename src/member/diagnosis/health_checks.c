@@ -1,11 +1,11 @@
-#include "http/health_checks.h"
+#include "diagnosis/health_checks.h"
 
 #include <inttypes.h>
 
+#include "api/prometheus.h"
 #include "base/num.h"
 #include "codec/rfc3339.h"
 #include "health/troubles.h"
-#include "http/metrics.h"
 #include "machine/check_reads.h"
 #include "machine/topic_reads.h"
 

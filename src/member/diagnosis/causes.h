@@ -3,13 +3,15 @@
  *
  * Invariant: a cause is an observation, never a guess. The remedies are in health/remedies.c and
  * packaging/monitoring/credimus.rules.yml. */
-#ifndef HTTP_CAUSES_H
-#define HTTP_CAUSES_H
+#ifndef DIAGNOSIS_CAUSES_H
+#define DIAGNOSIS_CAUSES_H
 
-#include "http/followers.h"
-#include "http/http.h"
+#include "diagnosis/upkeep.h"
+#include "replica/replica.h"
 #include "sightings/fleet.h"
 #include "text/text.h"
+
+struct clock_guard;
 
 /* What causes are judged by. */
 struct situation {
@@ -75,6 +77,11 @@ struct situation {
     const struct own_allowlist *allowed; /* NULL except for the status */
     uint64_t tls_from_us, tls_until_us;  /* of the API's certificate; 0 without one, and except for the status */
 };
+
+/* situation.c: these fill in what the replica knows. The first needs `now`, and the second also the first. */
+void situation_look_at_group(struct replica *replica, uint32_t self, struct situation *situation,
+                             struct replica_reach *ret_reach);
+void situation_look_at_members(struct replica *replica, uint32_t self, struct situation *situation);
 
 enum { CAUSES_MAX = 48, CAUSE_DETAIL_BYTES = 400 };
 

@@ -1,9 +1,8 @@
-#include "http/check_desk.h"
+#include "desk/check_desk.h"
 
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "http/state.h"
 #include "index/jury_search.h"
 #include "machine/check_reads.h"
 #include "machine/topic_reads.h"
@@ -18,7 +17,7 @@ enum {
 
 struct desk_job {
     uv_work_t work;
-    struct http *http; /* NULL: it was dropped while a thread had it */
+    struct check_desk *desk; /* NULL: it was dropped while a thread had it */
     enum { JOB_GATHERING, JOB_WORKING, JOB_DONE } stage;
     enum check_product product;
     uint64_t since_ms; /* of its last progress; 0: it has had no turn yet */
@@ -28,13 +27,22 @@ struct desk_job {
     struct check_file file;
 };
 
+static struct replica *desk_replica(const struct check_desk *desk) {
+    return desk->ports.replica(desk->ports.context);
+}
+
+static const struct machine *desk_machine(const struct check_desk *desk) {
+    return replica_machine(desk_replica(desk));
+}
+
 /* Jobs. */
 
-static struct desk_job *desk_new_job(struct http *http, const struct group_check *check, enum check_product product) {
+static struct desk_job *desk_new_job(struct check_desk *desk, const struct group_check *check,
+                                     enum check_product product) {
     struct desk_job *job = calloc(1, sizeof *job);
     CHECK(job != NULL);
     job->work.data = job;
-    job->http = http;
+    job->desk = desk;
     job->product = product;
     check_file_begin(check, &job->file);
     return job;
@@ -44,7 +52,7 @@ static void desk_drop(struct desk_job **place) {
     struct desk_job *job = *place;
     *place = NULL;
     if (job == NULL) return;
-    job->http = NULL;
+    job->desk = NULL;
     if (job->stage == JOB_WORKING) return;
     check_file_free(&job->file);
     free(job);
@@ -55,16 +63,16 @@ static bool desk_is_about(const struct desk_job *job, const struct group_check *
     return a->jury == b->jury && a->number == b->number && strcmp(a->topic, b->topic) == 0;
 }
 
-static uint64_t desk_age_ms(const struct desk_job *job) { return uv_now(job->http->loop) - job->since_ms; }
+static uint64_t desk_age_ms(const struct desk_job *job) { return uv_now(job->desk->ports.loop) - job->since_ms; }
 
 static void desk_note_result(const struct desk_job *job) {
     const struct jury_link *link = &job->file.check.link;
     struct check_note *note =
-        check_notes_take(&job->http->desk.notes, http_machine(job->http), slice_of_text(link->topic), link->jury);
+        check_notes_take(&job->desk->notes, desk_machine(job->desk), slice_of_text(link->topic), link->jury);
     if (note == NULL) return;
     const bool is_open = job->file.check.stage < CHECK_FINAL, is_missing = job->status == STATUS_MISSING;
     if (!is_open && job->product != PRODUCT_AUDIT) return;
-    note->rests_until_ms = is_missing ? uv_now(job->http->loop) + ((uint64_t)DESK_REST_MS << note->misses) : 0;
+    note->rests_until_ms = is_missing ? uv_now(job->desk->ports.loop) + ((uint64_t)DESK_REST_MS << note->misses) : 0;
     note->misses = is_missing ? note->misses + (note->misses < DESK_DOUBLINGS_MAX) : 0;
     if (is_open) note->without_ballots = is_missing ? link->number : 0;
     if (is_open || is_missing) return;
@@ -76,8 +84,8 @@ static void desk_note_result(const struct desk_job *job) {
 static void desk_finish(struct desk_job *job) {
     desk_note_result(job);
     job->stage = JOB_DONE;
-    job->since_ms = uv_now(job->http->loop);
-    job->http->has_news_for_reads = true;
+    job->since_ms = uv_now(job->desk->ports.loop);
+    job->desk->ports.wake(job->desk->ports.context, true);
 }
 
 static void desk_on_work(uv_work_t *work) {
@@ -87,28 +95,28 @@ static void desk_on_work(uv_work_t *work) {
 
 static void desk_on_worked(uv_work_t *work, int cancelled) {
     struct desk_job *job = work->data;
-    struct http *http = job->http;
+    struct check_desk *desk = job->desk;
     (void)cancelled;
     job->stage = JOB_DONE;
-    if (http == NULL) {
+    if (desk == NULL) {
         desk_drop(&job);
         return;
     }
     desk_finish(job);
-    check_desk_step(http);
-    http_hurry(http);
+    check_desk_step(desk);
+    desk->ports.wake(desk->ports.context, false);
 }
 
 static void desk_gather(struct desk_job *job) {
-    struct http *http = job->http;
+    struct check_desk *desk = job->desk;
     const uint64_t lacked = job->file.next.leaf;
-    job->status = check_file_gather(&job->file, http_replica(http), http_now(http));
-    if (job->since_ms == 0 || job->file.next.leaf != lacked) job->since_ms = uv_now(http->loop);
+    job->status = check_file_gather(&job->file, desk_replica(desk), desk->ports.now(desk->ports.context));
+    if (job->since_ms == 0 || job->file.next.leaf != lacked) job->since_ms = uv_now(desk->ports.loop);
     if (job->status == STATUS_OK) {
         job->stage = JOB_WORKING;
-        MUST(uv_queue_work(http->loop, &job->work, desk_on_work, desk_on_worked));
+        MUST(uv_queue_work(desk->ports.loop, &job->work, desk_on_work, desk_on_worked));
     } else if (job->status == STATUS_MISSING && desk_age_ms(job) < DESK_PATIENCE_MS) {
-        submitting_announce(http, 0); /* lets the request to the peers leave */
+        desk->ports.flush(desk->ports.context); /* lets the request to the peers leave */
     } else if (job->status != STATUS_BUSY) {
         desk_finish(job);
     }
@@ -129,77 +137,76 @@ static struct desk_job *desk_choose(const struct check_desk *desk) {
 
 /* The summary. */
 
-static bool desk_owes(const struct http *http, const struct open_check *open) {
+static bool desk_owes(const struct check_desk *desk, const struct open_check *open) {
     enum check_step step;
-    return open != NULL && roster_has(machine_roster(http_machine(http)), http->self) &&
-           open_check_awaits(open, http->self, &step) && step == CHECK_SUM_UP;
+    return open != NULL && roster_has(machine_roster(desk_machine(desk)), desk->ports.self) &&
+           open_check_awaits(open, desk->ports.self, &step) && step == CHECK_SUM_UP;
 }
 
-static const struct open_check *desk_find_owed(const struct http *http, uint32_t *place) {
+static const struct open_check *desk_find_owed(const struct check_desk *desk, uint32_t *place) {
     const struct open_check *open;
     do {
-        open = machine_open_check_next(http_machine(http), place);
-    } while (open != NULL && !desk_owes(http, open));
+        open = machine_open_check_next(desk_machine(desk), place);
+    } while (open != NULL && !desk_owes(desk, open));
     if (open == NULL) *place = 0;
     return open;
 }
 
 /* The replica refuses it while it is on its way. If the lane loses it, a later step sends it again. */
-static void desk_submit(struct http *http, const struct text *item) {
-    enum status why;
+static void desk_submit(struct check_desk *desk, const struct text *item) {
     uint64_t seq;
     uint32_t index;
-    if (writes_are_possible(http, HTTP_DISK_LOW, &why) &&
-        replica_submit(http_replica(http), http_now(http), slice_of(item->data, item->bytes), slice_of(NULL, 0), &seq,
-                       &index) == STATUS_OK)
-        submitting_announce(http, 0);
+    if (desk->ports.may_submit(desk->ports.context) &&
+        replica_submit(desk_replica(desk), desk->ports.now(desk->ports.context), slice_of(item->data, item->bytes),
+                       slice_of(NULL, 0), &seq, &index) == STATUS_OK)
+        desk->ports.flush(desk->ports.context);
 }
 
-static void desk_tend_summary(struct http *http, struct check_desk *desk) {
+static void desk_tend_summary(struct check_desk *desk) {
     const struct desk_job *job = desk->jobs[0];
     if (job == NULL || job->product != PRODUCT_SUMMARY) {
-        const struct open_check *owed = desk_find_owed(http, &desk->next_jury);
+        const struct open_check *owed = desk_find_owed(desk, &desk->next_jury);
         if (owed != NULL || (job != NULL && job->stage == JOB_DONE)) desk_drop(&desk->jobs[0]);
-        if (owed != NULL) desk->jobs[0] = desk_new_job(http, &owed->record, PRODUCT_SUMMARY);
+        if (owed != NULL) desk->jobs[0] = desk_new_job(desk, &owed->record, PRODUCT_SUMMARY);
         return;
     }
-    const struct open_check *open = machine_open_check(http_machine(http), slice_of_text(job->file.check.link.topic));
-    if (!desk_owes(http, open) || !desk_is_about(job, &open->record))
+    const struct open_check *open = machine_open_check(desk_machine(desk), slice_of_text(job->file.check.link.topic));
+    if (!desk_owes(desk, open) || !desk_is_about(job, &open->record))
         desk_drop(&desk->jobs[0]);
     else if (job->stage == JOB_DONE && job->status == STATUS_OK)
-        desk_submit(http, &job->file.product);
+        desk_submit(desk, &job->file.product);
 }
 
 /* Audits. More than f liars can make any summary final, and the others would sign it like any block. */
 
 /* NULL if there is nothing to do for this jury, or its record is not in the log. */
-static struct desk_job *desk_new_audit(struct http *http, const struct record_topic *jury) {
-    const struct machine *machine = http_machine(http);
+static struct desk_job *desk_new_audit(struct check_desk *desk, const struct record_topic *jury) {
+    const struct machine *machine = desk_machine(desk);
     const struct open_check *open = machine_open_check(machine, jury->name);
-    struct check_note *note = check_notes_take(&http->desk.notes, machine, jury->name, jury->caseload.since_height);
+    struct check_note *note = check_notes_take(&desk->notes, machine, jury->name, jury->caseload.since_height);
     const uint64_t number = jury->checks.last_final;
     struct group_check check;
     uint64_t leaf;
     if (open != NULL && open->record.is_strict && note->first_strict == 0)
         note->first_strict = open->record.link.number;
-    if (http->desk.jobs[0] != NULL || uv_now(http->loop) < note->rests_until_ms) return NULL;
+    if (desk->jobs[0] != NULL || uv_now(desk->ports.loop) < note->rests_until_ms) return NULL;
     if (open != NULL && note->without_ballots == open->record.link.number)
-        return desk_new_job(http, &open->record, PRODUCT_SAMPLE);
+        return desk_new_job(desk, &open->record, PRODUCT_SAMPLE);
     if (note->audited == number) return NULL;
     const enum status status =
-        jury_find_check(&http_index(http)->source, machine_checks(machine, jury->name), number, &leaf, &check);
+        jury_find_check(desk->ports.log, machine_checks(machine, jury->name), number, &leaf, &check);
     if (status != STATUS_OK) return NULL;
     check.is_strict = note->first_strict > 0 && number >= note->first_strict;
-    return desk_new_job(http, &check, PRODUCT_AUDIT);
+    return desk_new_job(desk, &check, PRODUCT_AUDIT);
 }
 
-static void desk_tend_audits(struct http *http, struct check_desk *desk) {
-    const struct machine *machine = http_machine(http);
-    const uint64_t now_ms = uv_now(http->loop);
+static void desk_tend_audits(struct check_desk *desk) {
+    const struct machine *machine = desk_machine(desk);
+    const uint64_t now_ms = uv_now(desk->ports.loop);
     const bool is_fresh = desk->audited_height == machine_height(machine) && now_ms < desk->audited_ms + DESK_REST_MS;
-    if (is_fresh || http->is_closing) return;
+    if (is_fresh || desk->is_closed) return;
     for (struct machine_topic topic = {0}; machine_topic_next(machine, topic.record.name, &topic);) {
-        struct desk_job *job = topic.record.checks.opened > 0 ? desk_new_audit(http, &topic.record) : NULL;
+        struct desk_job *job = topic.record.checks.opened > 0 ? desk_new_audit(desk, &topic.record) : NULL;
         if (job != NULL) desk->jobs[0] = job;
     }
     if (desk->jobs[0] != NULL) return;
@@ -209,10 +216,10 @@ static void desk_tend_audits(struct http *http, struct check_desk *desk) {
 
 /* The desk. */
 
-enum status check_desk_ask(struct http *http, const struct group_check *check, enum check_product product,
+enum status check_desk_ask(struct check_desk *desk, const struct group_check *check, enum check_product product,
                            struct slice *ret_product) {
     struct desk_job **spare = NULL;
-    for (struct desk_job **place = http->desk.jobs + 1; place < http->desk.jobs + DESK_JOBS; place++) {
+    for (struct desk_job **place = desk->jobs + 1; place < desk->jobs + DESK_JOBS; place++) {
         struct desk_job *job = *place;
         const bool is_done = job != NULL && job->stage == JOB_DONE;
         if (job == NULL || (spare == NULL && is_done && (job->is_taken || desk_age_ms(job) >= DESK_FRESH_MS)))
@@ -223,20 +230,19 @@ enum status check_desk_ask(struct http *http, const struct group_check *check, e
         *ret_product = slice_of(job->file.product.data, job->file.product.bytes);
         return job->status;
     }
-    if (spare == NULL || http->is_closing) return STATUS_BUSY;
+    if (spare == NULL || desk->is_closed) return STATUS_BUSY;
     desk_drop(spare);
-    *spare = desk_new_job(http, check, product);
-    http_hurry(http);
+    *spare = desk_new_job(desk, check, product);
+    desk->ports.wake(desk->ports.context, false);
     return STATUS_BUSY;
 }
 
-bool check_desk_is_due(const struct http *http) {
+bool check_desk_is_due(const struct check_desk *desk) {
     uint32_t place = 0;
-    return desk_choose(&http->desk) != NULL || (http->desk.jobs[0] == NULL && desk_find_owed(http, &place) != NULL);
+    return desk_choose(desk) != NULL || (desk->jobs[0] == NULL && desk_find_owed(desk, &place) != NULL);
 }
 
-void check_desk_step(struct http *http) {
-    struct check_desk *desk = &http->desk;
+void check_desk_step(struct check_desk *desk) {
     for (size_t i = 0; i < DESK_JOBS; i++) {
         const struct desk_job *job = desk->jobs[i];
         if (job == NULL || job->stage != JOB_DONE) continue;
@@ -244,12 +250,13 @@ void check_desk_step(struct http *http) {
                                      : i > 0 && desk_age_ms(job) >= DESK_KEPT_MS)
             desk_drop(&desk->jobs[i]);
     }
-    desk_tend_summary(http, desk);
-    desk_tend_audits(http, desk);
+    desk_tend_summary(desk);
+    desk_tend_audits(desk);
     struct desk_job *job = desk_choose(desk);
     if (job != NULL) desk_gather(job);
 }
 
 void check_desk_close(struct check_desk *desk) {
+    desk->is_closed = true;
     for (size_t i = 0; i < DESK_JOBS; i++) desk_drop(&desk->jobs[i]);
 }

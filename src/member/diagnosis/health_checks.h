@@ -1,10 +1,10 @@
 /* A spot check is of no use unless somebody hears what it found, or that it never came. These are a jury's troubles with its checks. */
-#ifndef HTTP_HEALTH_CHECKS_H
-#define HTTP_HEALTH_CHECKS_H
+#ifndef DIAGNOSIS_HEALTH_CHECKS_H
+#define DIAGNOSIS_HEALTH_CHECKS_H
 
 #include <jansson.h>
 
-#include "http/check_notes.h"
+#include "desk/check_notes.h"
 #include "machine/machine.h"
 #include "text/text.h"
 

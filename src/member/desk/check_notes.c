@@ -1,4 +1,4 @@
-#include "http/check_notes.h"
+#include "desk/check_notes.h"
 
 #include "base/check.h"
 #include "machine/topic_reads.h"

@@ -1,7 +1,7 @@
 /* What a member has found out by itself about each jury's spot checks: that it computes another summary than the final one, or that
  * nobody has the ballots of the open one. Neither is in the state, and both are troubles. A restart forgets them, and finds them again. */
-#ifndef HTTP_CHECK_NOTES_H
-#define HTTP_CHECK_NOTES_H
+#ifndef DESK_CHECK_NOTES_H
+#define DESK_CHECK_NOTES_H
 
 #include "machine/check_reads.h"
 

@@ -1,7 +1,7 @@
 /* The troubles and the metrics of members that keep opposing verdicts (docs/trust/belief.md, "Dissent"). One asker's counts are a trouble
  * only at that asker, or one liar could page everybody about an honest member. */
-#ifndef HTTP_HEALTH_DISSENT_H
-#define HTTP_HEALTH_DISSENT_H
+#ifndef DIAGNOSIS_HEALTH_DISSENT_H
+#define DIAGNOSIS_HEALTH_DISSENT_H
 
 #include <jansson.h>
 

@@ -1,11 +1,11 @@
-#include "http/health_dissent.h"
+#include "diagnosis/health_dissent.h"
 
 #include <inttypes.h>
 
 #include "api/dissent_render.h"
+#include "api/prometheus.h"
 #include "codec/rfc3339.h"
 #include "health/troubles.h"
-#include "http/metrics.h"
 
 enum { HEALTH_DISSENT_KEY_BYTES = MEMBER_NAME_BYTES_MAX + 16, HEALTH_DISSENT_NAMED_MAX = 6 };
 

@@ -1,5 +1,5 @@
 /* One test per cause, in a table. */
-#include "http/causes.h"
+#include "diagnosis/causes.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
