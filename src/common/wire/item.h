@@ -89,7 +89,7 @@ struct item_ask {
     uint32_t min_margin;      /* members; 0: over a third, or in a pool over a sixth */
     uint32_t min_support;     /* members; 0: the margin decides */
     bool waits_for_all;       /* members, before a verdict; from the deadline on, a quorum is enough */
-    bool is_ownerless;        /* see machine/ownerless.h; only in a trimmed mode, and in round 0 */
+    bool is_ownerless;        /* see machine/questions/ownerless.h; only in a trimmed mode, and in round 0 */
     uint64_t window_us;       /* panel: how long an observation stays open, >= 1 */
     uint64_t deadline_us;     /* after the block time of the ask; 0: none */
     struct hash commitment;   /* see commitment_of; without an owner, it names the members who are asked */

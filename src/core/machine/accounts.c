@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 #include "base/rules.h"
-#include "machine/question_entry.h"
+#include "machine/questions/question_entry.h"
 #include "quorum/quorum.h"
 
 uint64_t accounts_share(const struct setting *setting) {

@@ -24,7 +24,7 @@
 struct account {
     uint64_t held;
     uint64_t freed;         /* by the running block; what is freed may stay allocated until its end */
-    uint64_t spent;         /* what its spent questions take (machine/forgetting.h) */
+    uint64_t spent;         /* what its spent questions take (machine/questions/forgetting.h) */
     uint64_t by_hand;       /* what its reports by hand would take, each in a row of its own */
     uint64_t by_hand_freed; /* by the running block */
     uint32_t questions;

@@ -4,7 +4,7 @@
  * new ones vacant. The pass over the asked questions costs less than a snapshot, and places double, so a group makes
  * it at most six times. */
 #include "base/check.h"
-#include "machine/entry_room.h"
+#include "machine/questions/entry_room.h"
 #include "machine/state.h"
 
 /* At most what a question adds: each of its tables may be new. */

@@ -7,7 +7,7 @@
 
 #include "base/arena.h"
 #include "crypto/merkle.h"
-#include "machine/registry.h"
+#include "machine/questions/registry.h"
 
 struct page_leaf {
     struct question_id question;

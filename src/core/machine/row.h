@@ -8,8 +8,8 @@
 #include "belief/hearing.h"
 #include "crypto/trie.h"
 #include "machine/accounts.h"
-#include "machine/cover_tree.h"
 #include "machine/extents.h"
+#include "machine/lists/cover_tree.h"
 #include "machine/topic_reads.h"
 #include "quorum/tally.h"
 
@@ -25,7 +25,7 @@ enum row_flag {
     ROW_EVICTED = 8, /* it is empty, and its room is needed */
 };
 
-/* How far a calibrated jury's case has come (machine/caseload.h). Any other row stays at the first. */
+/* How far a calibrated jury's case has come (machine/juries/caseload.h). Any other row stays at the first. */
 enum case_stage {
     CASE_NAMED,
     CASE_BEGUN,
@@ -41,8 +41,8 @@ struct row {
     uint32_t reports;
     uint16_t subject_bytes;
     uint16_t belief_bytes; /* 0 before its first evaluation */
-    uint8_t words;         /* of each report: in a list, its time and k - 1 ratios; otherwise see machine/rounds.h */
-    uint8_t topic;         /* its slot */
+    uint8_t words; /* of each report: in a list, its time and k - 1 ratios; otherwise see machine/juries/rounds.h */
+    uint8_t topic; /* its slot */
     uint8_t flags;
     bool is_case : 1;   /* of a calibrated jury; its creator sets this */
     bool is_marked : 1; /* each report has one more word, for its marks; once one has needed it, they keep it */
@@ -147,7 +147,7 @@ struct row_extra {
     bool is_placed;
     struct placement placement;
     struct charges charges; /* none before RULES_BUDGETS */
-    /* Since when it is a cover whose change the list does not show yet (machine/covers.h); otherwise 0. */
+    /* Since when it is a cover whose change the list does not show yet (machine/lists/covers.h); otherwise 0. */
     uint64_t transit_us;
     enum transit transit; /* 0 if it is not */
 };

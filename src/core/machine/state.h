@@ -3,17 +3,17 @@
 #define MACHINE_STATE_H
 
 #include "machine/challenge_round.h"
-#include "machine/families.h"
-#include "machine/forgetting.h"
 #include "machine/lane_history.h"
 #include "machine/machine.h"
 #include "machine/membership.h"
 #include "machine/pages.h"
-#include "machine/registry.h"
+#include "machine/questions/families.h"
+#include "machine/questions/forgetting.h"
+#include "machine/questions/registry.h"
+#include "machine/questions/watch.h"
 #include "machine/subjects.h"
 #include "machine/sweep.h"
 #include "machine/tombstones.h"
-#include "machine/watch.h"
 #include "wire/roll_call.h"
 
 /* One question in memory of its own, with uncommitted items on top. */
@@ -43,7 +43,7 @@ struct machine {
     struct accounts accounts;
     uint64_t next_budget; /* of the next epoch, once that is decided; else 0 */
     struct registry registry;
-    struct trie spent; /* machine/forgetting.h */
+    struct trie spent; /* machine/questions/forgetting.h */
     struct state_sweep sweep;
     struct topic_table topics;
     struct subjects subjects;

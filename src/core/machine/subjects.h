@@ -6,11 +6,11 @@
 #define MACHINE_SUBJECTS_H
 
 #include "belief/listing.h"
-#include "machine/caseload.h"
-#include "machine/covers.h"
-#include "machine/juries.h"
-#include "machine/rounds.h"
-#include "machine/sealed_ids.h"
+#include "machine/juries/caseload.h"
+#include "machine/juries/juries.h"
+#include "machine/juries/rounds.h"
+#include "machine/juries/sealed_ids.h"
+#include "machine/lists/covers.h"
 #include "machine/topics.h"
 
 /* How long an empty row waits for a client that knows only its id, unless room is tight. */

@@ -9,9 +9,9 @@
 #include "belief/budgets.h"
 #include "belief/witnesses.h"
 #include "crypto/trie.h"
-#include "machine/checks.h"
-#include "machine/jury_reads.h"
-#include "machine/question_entry.h"
+#include "machine/juries/checks.h"
+#include "machine/juries/jury_reads.h"
+#include "machine/questions/question_entry.h"
 #include "machine/topic_reads.h"
 
 /* A vote is for the situation in which it was cast: it lapses after 30 days. */
@@ -33,7 +33,7 @@ struct topic_slot {
     uint32_t former_bytes;
     uint8_t former_item[TOPIC_ITEM_BYTES_MAX];
     int64_t strengths[MEMBERS_MAX]; /* of a jury, by place; see topic_table_place_strengths */
-    struct docket docket;           /* of a jury (machine/juries.h) */
+    struct docket docket;           /* of a jury (machine/juries/juries.h) */
     /* Of a calibrated one. Like its pending cases, these follow from the rows. */
     uint32_t stalled;
     uint32_t stalled_with[MEMBERS_MAX]; /* by place: those that have its ballot */

@@ -3,7 +3,7 @@
 #include "base/check.h"
 #include "crypto/ed25519.h"
 #include "crypto/secret.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "replica/state.h"
 
 /* A signature is deterministic, and this one is shown to nobody. The checker commits before there is a `block`. The others add it,

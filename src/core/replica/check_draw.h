@@ -1,4 +1,4 @@
-/* Only the checker should have to type anything, so each replica commits to a secret and reveals it by itself (machine/checks.h).
+/* Only the checker should have to type anything, so each replica commits to a secret and reveals it by itself (machine/juries/checks.h).
  *
  * Nothing is stored. A secret follows from the key, the chain and the opening, so it survives a restore and never recurs.
  * Invariant: a secret leaves only after a final block has made it this member's turn. */

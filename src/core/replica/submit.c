@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/sha256.h"
-#include "machine/opposition.h"
+#include "machine/questions/opposition.h"
 #include "machine/topic_reads.h"
 #include "replica/pause.h"
 #include "replica/state.h"
@@ -67,7 +67,7 @@ static bool submit_joins_question(const struct replica *r, const struct hashed_i
     return ask->item->ask.about.subject.bytes > 0 && machine_would_count_ask(r->machine, r->self, &id);
 }
 
-/* Predicts the execution status. A retract may follow a tell that is still in flight, and an ask may join a question (machine/opposition.h). */
+/* Predicts the execution status. A retract may follow a tell that is still in flight, and an ask may join a question (machine/questions/opposition.h). */
 static enum status check_item(const struct replica *r, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     enum status status = machine_check_hashed(r->machine, r->self, hashed);

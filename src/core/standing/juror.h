@@ -24,7 +24,7 @@ struct juror {
     uint64_t missed_us; /* when more than a minority had begun the latest case that it missed */
     uint64_t span;      /* of its latest ballot in a sealed case */
     uint8_t dissent[JUROR_SPANS][JUROR_ODDS]; /* by span, in a ring */
-    /* machine/attendance.h keeps and saves these. */
+    /* machine/juries/attendance.h keeps and saves these. */
     uint64_t shortfall; /* cases of the present one that lacked its ballot */
     uint64_t alone_us;  /* when it last began to vote alone */
 };

@@ -6,7 +6,7 @@
 #ifndef API_CHECK_FORM_H
 #define API_CHECK_FORM_H
 
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "text/json.h"
 
 /* Zeros stand for what is not given. */

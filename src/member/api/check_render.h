@@ -2,7 +2,7 @@
 #ifndef API_CHECK_RENDER_H
 #define API_CHECK_RENDER_H
 
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "text/text.h"
 
 /* , "checkers": {...}, if there are any. */

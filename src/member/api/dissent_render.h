@@ -3,7 +3,7 @@
 #ifndef API_DISSENT_RENDER_H
 #define API_DISSENT_RENDER_H
 
-#include "machine/opposition.h"
+#include "machine/questions/opposition.h"
 #include "text/text.h"
 
 /* Shared figures hold on every default question. Those "here" hold on the viewer's own questions without a subject. */

@@ -3,7 +3,7 @@
 #define API_JURY_H
 
 #include "home/tokens.h"
-#include "machine/jury_reads.h"
+#include "machine/juries/jury_reads.h"
 #include "text/text.h"
 
 /* , "jury": {...} for a calibrated jury's case; otherwise nothing. */

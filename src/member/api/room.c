@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "api/render.h"
-#include "machine/families.h"
+#include "machine/questions/families.h"
 
 void room_put(struct text *text, const struct machine *machine, const struct roster *roster) {
     struct machine_room room = machine_room(machine, 0);

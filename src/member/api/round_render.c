@@ -6,7 +6,7 @@
 #include "api/purpose.h"
 #include "api/render.h"
 #include "codec/rfc3339.h"
-#include "machine/round_reads.h"
+#include "machine/juries/round_reads.h"
 
 void round_put_vote(struct text *text, const struct record_belief *belief, int64_t vote) {
     text_put_text(text, ", \"vote\": ");

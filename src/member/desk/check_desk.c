@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "index/jury_search.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "machine/topic_reads.h"
 
 enum {

@@ -3,7 +3,7 @@
 #ifndef DESK_CHECK_NOTES_H
 #define DESK_CHECK_NOTES_H
 
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 
 struct check_note {
     char topic[TOPIC_NAME_BYTES_MAX + 1];

@@ -6,7 +6,7 @@
 #include "base/num.h"
 #include "codec/rfc3339.h"
 #include "health/troubles.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "machine/topic_reads.h"
 
 /* Daemons draw by themselves, and a liar can hold that up for a minute. The rest takes a person, and gets a day, or half the time limit. */

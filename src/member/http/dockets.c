@@ -11,7 +11,7 @@
 #include "http/arguments.h"
 #include "http/state.h"
 #include "index/docket_search.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "wire/certificate.h"
 #include "wire/line.h"
 #include "wire/roll_call.h"

@@ -4,8 +4,8 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "belief/question.h"
-#include "machine/jury_reads.h"
-#include "machine/ownerless.h"
+#include "machine/juries/jury_reads.h"
+#include "machine/questions/ownerless.h"
 #include "machine/topic_reads.h"
 
 /* Rounds that one step can skip. */

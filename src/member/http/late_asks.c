@@ -1,7 +1,7 @@
 #include "http/late_asks.h"
 
 #include "http/state.h"
-#include "machine/opposition.h"
+#include "machine/questions/opposition.h"
 
 enum { LATE_ASKS_WAIT_MS = 1000, LATE_ASKS_ROUNDS_MAX = 1024 };
 

@@ -1,5 +1,5 @@
 /* Asks for shared questions that exist already. A client is told so at once, but its ask must still reach the log, to give the question a
- * slot in this member's window (machine/opposition.h).
+ * slot in this member's window (machine/questions/opposition.h).
  *
  * A block of their own would slow every shared question down. So they wait for this member's next reports, or for a second. A crash in that
  * time costs only the slots. */

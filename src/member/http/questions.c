@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "http/resource.h"
 #include "index/timeline.h"
-#include "machine/jury_reads.h"
+#include "machine/juries/jury_reads.h"
 #include "text/scan.h"
 
 /* The page includes every block that was executed when its turn came. */

@@ -10,7 +10,7 @@
 #include "http/metrics.h"
 #include "http/resource.h"
 #include "index/series.h"
-#include "machine/round_reads.h"
+#include "machine/juries/round_reads.h"
 #include "subject/subject.h"
 
 /* Of each topic. A scrape should not grow without end. */

@@ -1,5 +1,5 @@
 /* A checker opens the group's spot check, gets its sample and answers it. Everybody else wants to know how the checks came out, and to have
- * their tables certified. These are the routes for both (machine/checks.h). */
+ * their tables certified. These are the routes for both (machine/juries/checks.h). */
 #ifndef HTTP_SPOT_CHECKS_H
 #define HTTP_SPOT_CHECKS_H
 

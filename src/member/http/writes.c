@@ -14,7 +14,7 @@
 #include "http/read_ahead.h"
 #include "http/state.h"
 #include "http/write_answers.h"
-#include "machine/jury_reads.h"
+#include "machine/juries/jury_reads.h"
 #include "publish/terms.h"
 #include "subject/subject.h"
 #include "wire/round.h"

@@ -4,7 +4,7 @@
 #define INDEX_DOCKET_SEARCH_H
 
 #include "index/index.h"
-#include "machine/jury_reads.h"
+#include "machine/juries/jury_reads.h"
 
 /* Its texts are valid until the ledger is read again. */
 struct docket_case {

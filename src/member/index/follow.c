@@ -10,7 +10,7 @@
 #include "index/docket_search.h"
 #include "index/index.h"
 #include "index/timeline.h"
-#include "machine/case_lifetime.h"
+#include "machine/juries/case_lifetime.h"
 #include "machine/topic_reads.h"
 #include "subject/subject.h"
 

@@ -4,7 +4,7 @@
 #define INDEX_JURY_SEARCH_H
 
 #include "index/index.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 
 /* Both fail with STATUS_NOT_FOUND if there is none or the log no longer has it, and with the ledger's errors. */
 

@@ -7,7 +7,7 @@
 #include "base/num.h"
 #include "index/docket_search.h"
 #include "index/index.h"
-#include "machine/case_lifetime.h"
+#include "machine/juries/case_lifetime.h"
 #include "machine/topic_reads.h"
 
 enum { PRUNING_PORTION = 256 };

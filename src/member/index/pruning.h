@@ -12,7 +12,7 @@ struct index;
 
 struct pruning {
     uint64_t before_us;
-    uint64_t horizons; /* as in machine/case_lifetime.h, when the base last moved */
+    uint64_t horizons; /* as in machine/juries/case_lifetime.h, when the base last moved */
     uint64_t base;     /* the first height with its batches */
     uint64_t below;    /* the same when this pass began */
     enum pruning_stage {

@@ -6,7 +6,7 @@
 #include "base/num.h"
 #include "index/docket_search.h"
 #include "index/index.h"
-#include "machine/jury_reads.h"
+#include "machine/juries/jury_reads.h"
 #include "machine/topic_reads.h"
 
 /* In one turn of the loop: about ten milliseconds. */

@@ -3,8 +3,8 @@
 #include "base/num.h"
 #include "ledger/database.h"
 #include "ledger/snapshot.h"
-#include "machine/case_lifetime.h"
-#include "machine/check_reads.h"
+#include "machine/juries/case_lifetime.h"
+#include "machine/juries/check_reads.h"
 
 /* Snapshots kept along the history, which is pruned in as many parts. */
 enum { RETENTION_PARTS = 8 };

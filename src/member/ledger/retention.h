@@ -12,7 +12,7 @@
 bool ledger_retain(struct ledger *ledger, struct retention retention, const struct machine *machine,
                    uint64_t certified_height);
 /* One step of ledger_tidy. The log keeps the verdicts and calibrations that the machine refers to, and the
- * cases within their lifetime (machine/case_lifetime.h). */
+ * cases within their lifetime (machine/juries/case_lifetime.h). */
 bool ledger_retain_step(struct ledger *ledger, struct retention retention, struct machine *machine);
 /* Whether the log is pruned too, and not only blocks and batches. */
 bool retention_drops_log(struct retention retention);

@@ -20,7 +20,7 @@
 #include "home/keys.h"
 #include "home/machine_clock.h"
 #include "home/owner.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "machine/topic_reads.h"
 #include "recovery/checked_copy.h"
 #include "recovery/founding_log.h"

@@ -63,7 +63,7 @@ static uint64_t telling_wanted_end_us(const struct telling_round *round, const s
     return num_min_u64(until_s, (now_us + lifetime_us) / 1000000) * 1000000;
 }
 
-/* A report that has ended stays in the list during its grace (machine/grace.c). An unban for all hosts does not wait for that. */
+/* A report that has ended stays in the list during its grace (machine/lists/grace.c). An unban for all hosts does not wait for that. */
 static bool telling_is_lifted(const struct telling_round *round, const struct item_subject *name) {
     const struct lift *lift = sightings_find_lift(round->fleet->record, name, NULL);
     return lift != NULL && !lift->is_overtaken;

@@ -8,7 +8,7 @@
 #include "calibration/calibration.h"
 #include "lab/evidence.h"
 #include "lab/family.h"
-#include "machine/families.h"
+#include "machine/questions/families.h"
 
 enum { WRONG_PERCENT = 90 };
 

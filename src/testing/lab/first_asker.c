@@ -8,7 +8,7 @@
 #include "base/rules.h"
 #include "base/upper_bound.h"
 #include "lab/group.h"
-#include "machine/ownerless.h"
+#include "machine/questions/ownerless.h"
 #include "verifier/bound.h"
 
 enum { PLOY_COINS = 2000, PLOY_COINS_QUICK = 200, PLOY_FLOODED_SHARE = 40, PLOY_FLOOD_BATCH = 2048 };

@@ -8,8 +8,8 @@
 #include "base/rules.h"
 #include "belief/trimmed.h"
 #include "lab/group.h"
-#include "machine/opposition.h"
-#include "machine/ownerless.h"
+#include "machine/questions/opposition.h"
+#include "machine/questions/ownerless.h"
 
 enum { OPPONENTS_READINGS = 200, OPPONENTS_BATCH = 1000, OPPONENTS_ASKER = 0, OPPONENTS_VICTIM = 1 };
 #define OPPONENTS_SIGNAL 0.25

@@ -1,7 +1,7 @@
 /* The ordinary events that an open spot check must outlast: new keys, votes for other checkers, lost ledgers and successors. Most stages
  * pass within milliseconds, so these strike as a stage begins, and not at random times. sim/check_model.c judges what comes of them. */
 #include "base/check.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "machine/topic_reads.h"
 #include "sim/world.h"
 

@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "conformal/lottery.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "machine/topic_reads.h"
 #include "sim/world.h"
 #include "text/text.h"

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "codec/cbor.h"
 #include "index/check_file.h"
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "machine/topic_reads.h"
 #include "replica/check_draw.h"
 #include "sim/world.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "machine/opposition.h"
+#include "machine/questions/opposition.h"
 
 enum { MODEL_WINDOW = 64, MODEL_RUN = 16, MODEL_CALM = 6, MODEL_ALARM = 12 };
 #define MODEL_DAY_US (UINT64_C(86400) * 1000000)

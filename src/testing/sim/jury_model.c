@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "crypto/sha256.h"
-#include "machine/jury_reads.h"
+#include "machine/juries/jury_reads.h"
 #include "machine/topic_reads.h"
 #include "sim/world.h"
 #include "wire/certificate.h"

@@ -6,7 +6,7 @@
 #include "base/rules.h"
 #include "belief/question.h"
 #include "crypto/sha256.h"
-#include "machine/ownerless.h"
+#include "machine/questions/ownerless.h"
 #include "sim/world.h"
 #include "wire/round.h"
 

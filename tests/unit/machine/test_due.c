@@ -1,4 +1,4 @@
-#include "machine/due.h"
+#include "machine/questions/due.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

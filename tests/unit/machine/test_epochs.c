@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "crypto/ed25519.h"
-#include "machine/question_entry.h"
+#include "machine/questions/question_entry.h"
 #include "machine/state.h"
 #include "stage.h"
 

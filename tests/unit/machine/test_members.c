@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "machine/question_entry.h"
+#include "machine/questions/question_entry.h"
 #include "machine/state.h"
 #include "stage.h"
 

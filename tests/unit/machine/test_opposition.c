@@ -8,7 +8,7 @@
 #include "../seed.h"
 #include "belief/trimmed.h"
 #include "crypto/ed25519.h"
-#include "machine/opposition.h"
+#include "machine/questions/opposition.h"
 #include "machine/state.h"
 #include "stage.h"
 

@@ -1,5 +1,5 @@
 /* The budget, from the inside: what is charged is what is alive, and never more than the budget. */
-#include "machine/question_entry.h"
+#include "machine/questions/question_entry.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

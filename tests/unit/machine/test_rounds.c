@@ -2,7 +2,7 @@
  * series runs for one. */
 #include "../crypto/seeded.h"
 #include "belief/series.h"
-#include "machine/round_reads.h"
+#include "machine/juries/round_reads.h"
 #include "machine/state.h"
 #include "stage.h"
 #include "standing/penalties.h"

@@ -9,7 +9,7 @@
 
 #include "crypto/ed25519.h"
 #include "crypto/sha256.h"
-#include "machine/question_entry.h"
+#include "machine/questions/question_entry.h"
 #include "wire/proof.h"
 
 #define NAT QUANTA_PER_NAT

@@ -8,7 +8,7 @@
 #include "base/rules.h"
 #include "belief/question.h"
 #include "codec/cbor.h"
-#include "machine/ownerless.h"
+#include "machine/questions/ownerless.h"
 #include "machine/topic_reads.h"
 #include "wire/round.h"
 

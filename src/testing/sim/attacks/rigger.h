@@ -2,7 +2,7 @@
 #ifndef SIM_ATTACKS_RIGGER_H
 #define SIM_ATTACKS_RIGGER_H
 
-#include "machine/check_reads.h"
+#include "machine/juries/check_reads.h"
 #include "sim/attacks/attack.h"
 
 struct item rigger_opening(uint32_t member, const struct record_topic *jury, uint32_t size, const struct hash *nonce,
