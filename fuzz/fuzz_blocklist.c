@@ -9,8 +9,8 @@
 #include "publish/blocklist.h"
 #include "publish/cutouts.h"
 #include "require.h"
-#include "wire/cover.h"
 #include "wire/line.h"
+#include "wire/lists/cover.h"
 
 enum { FUZZ_ENTRIES_MAX = 16 };
 

@@ -1,6 +1,6 @@
 /* Fuzz target: a delta whose form is accepted is written again byte for byte, and is never read as a certificate. */
 #include "fuzz_wire.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 static void fuzz_delta_write_again(const struct delta *delta, struct slice input) {
     struct writer writer = writer_for(input.bytes);

@@ -8,7 +8,7 @@
 #include "cmd/terminal/screen.h"
 #include "subject/subject.h"
 #include "text/fields.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 enum {
     OPTION_OBSERVATION,

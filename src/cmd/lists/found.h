@@ -3,7 +3,7 @@
 #define CMD_FOUND_H
 
 #include "cmd/client/client.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 #define FOUND_ONE_SUBJECT "give one subject, such as an address, a domain, a URL or a hash"
 

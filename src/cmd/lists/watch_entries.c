@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "cmd/command.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 struct watch_page {
     struct record_topic topic;

@@ -7,7 +7,7 @@
 #include "codec/cbor.h"
 #include "standing/dissent.h"
 #include "text/text.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 #include "wire/renewal.h"
 
 enum { QUANTUM_DIGITS = 9 };

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "wire/calibrated.h"
+#include "wire/questions/calibrated.h"
 #include "wire/roster.h"
 
 /* Quanta as an exact decimal number of nats, with a sign: "+1.5", "-0.000000001", "0". */

@@ -10,7 +10,7 @@
 #include "import/jury/exported.h"
 #include "publish/case_table.h"
 #include "text/stream.h"
-#include "wire/docket.h"
+#include "wire/juries/docket.h"
 
 struct ballots_run {
     struct output_file output;

@@ -9,8 +9,8 @@
 #include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "subject/subject.h"
-#include "wire/docket.h"
 #include "wire/field.h"
+#include "wire/juries/docket.h"
 
 int round_path(const struct invocation *invocation, const char *topic, const char *resource, const char *subject,
                char ret_path[ROUND_PATH_BYTES]) {

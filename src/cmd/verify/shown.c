@@ -20,7 +20,7 @@
 #include "verifier/accuracy.h"
 #include "verifier/support.h"
 
-/* 1 with 12 fractional bits (wire/calibrated.h). */
+/* 1 with 12 fractional bits (wire/questions/calibrated.h). */
 #define Q12_ONE 4096.0
 #define NAT     1e9
 

@@ -34,7 +34,7 @@
 #include "verifier/bound.h"
 #include "verifier/probability.h"
 #include "verifier/verify.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 #include "codec/rfc3339.h"
 

@@ -10,7 +10,7 @@
 #include <jansson.h>
 
 #include "reader/field/meaning.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 /* Four times the largest public feeds; as much as fits into a file of TOKENS_BYTES_MAX. */
 #define REPORTS_MAX (1u << 20)

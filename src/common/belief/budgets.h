@@ -8,7 +8,7 @@
 #define BELIEF_BUDGETS_H
 
 #include "quorum/tally.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 #include "wire/terms.h"
 
 /* The widest networks that a minority's objection frees. */

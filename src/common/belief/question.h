@@ -39,7 +39,7 @@
 #include "base/pool.h"
 #include "base/status.h"
 #include "quorum/tally.h"
-#include "wire/promise.h"
+#include "wire/questions/promise.h"
 
 /* The _1 modes are for questions asked under rules 1 (base/rules.h). */
 enum { QUESTION_PANEL_1 = 0, QUESTION_POOL_1 = 1, QUESTION_POOL = 2, QUESTION_PANEL = 3, QUESTION_NUMBER = 4 };

@@ -3,7 +3,7 @@
 #define PUBLISH_CHECK_JSON_H
 
 #include "text/text.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
 /* Both write an object's fields, without its braces. */
 void check_json_put(struct text *text, const struct group_check *check);

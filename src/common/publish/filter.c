@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "subject/host.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 /* Blocking these would cut a machine off from itself or from its own network. */
 static const char *const filter_reserved_networks[] = {

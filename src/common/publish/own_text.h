@@ -14,7 +14,7 @@
 #ifndef PUBLISH_OWN_TEXT_H
 #define PUBLISH_OWN_TEXT_H
 
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 /* Of all lines but the changes. */
 enum { OWN_FRAME_BYTES_MAX = TOPIC_NAME_BYTES_MAX + 192 };

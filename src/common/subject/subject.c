@@ -13,7 +13,7 @@
 #include "subject/pattern.h"
 #include "subject/url.h"
 #include "text/plain.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 enum { HASH_HEX_BYTES = 2 * HASH_BYTES, CUT_BYTES = SUBJECT_BYTES_MAX - HASH_HEX_BYTES - 16, LOCAL_BYTES_MAX = 64 };
 

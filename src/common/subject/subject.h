@@ -50,7 +50,7 @@ void subject_of_property(const char *property, struct slice value, struct subjec
 
 /* Whether a canonical text is the prefix and hash of a longer one. */
 bool subject_is_shortened(struct slice text);
-/* Whether a canonical text is a network that is too wide to cover anything (wire/cover.h). */
+/* Whether a canonical text is a network that is too wide to cover anything (wire/lists/cover.h). */
 bool subject_is_huge(struct slice text);
 
 static inline struct slice subject_text(const struct subject *subject) {

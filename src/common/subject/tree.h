@@ -1,5 +1,5 @@
 /* When a cover changes, so may all that lies inside it, and each subject goes by those above it. A **subject tree** keeps values by
- * subject in a radix tree of their keys (wire/cover.h), in which both are quick to find. It also knows which subjects are **due**
+ * subject in a radix tree of their keys (wire/lists/cover.h), in which both are quick to find. It also knows which subjects are **due**
  * to be looked at, and gives those from the outside in. Unlike the machine's tree, it lives on the heap and takes any text.
  *
  * A subject that its holder has **packed** (subject/packed.h) has a value and a due time like any other, but no node.
@@ -8,7 +8,7 @@
 #ifndef SUBJECT_TREE_H
 #define SUBJECT_TREE_H
 
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 #define SUBJECT_NEVER_DUE UINT64_MAX
 

@@ -6,9 +6,9 @@
 #include "base/check.h"
 #include "codec/base64.h"
 #include "wire/field.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 #include "wire/line.h"
-#include "wire/nearest.h"
+#include "wire/lists/nearest.h"
 
 #define CERTIFICATE_NAME "credimus/certificate/"
 

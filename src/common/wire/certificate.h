@@ -34,7 +34,7 @@
  *     entry <text>                                        then every entry of a list (wire/topic.h)
  *
  * Version 3 is for the lists and absences that a reader of version 2 would misread: those with covers. After `absent` it has one
- * **lookup** for each step of the search for the subject (wire/nearest.h). That is the three kinds of line above, or
+ * **lookup** for each step of the search for the subject (wire/lists/nearest.h). That is the three kinds of line above, or
  *
  *     found <entry>
  *     found-branch <bit> <hash> ...
@@ -42,23 +42,23 @@
  * From rules 6 on, the first `later` of a subject's certificate holds such lines for its own entry, if it has one.
  *
  * Version 4 is as version 2, for the cases of calibrated juries. A **table** is the certificate of its last verdict, with these lines in
- * the place of a list's entries (wire/docket.h):
+ * the place of a list's entries (wire/juries/docket.h):
  *
  *     after <n>                                           the cases before its first
  *     after-hash <hash>
  *     case <row>                                          zero or more
  *
  * From rules 10 on, a table's first `later` holds the lines `topic` and `topic-branch` of its jury, and that of a single case from an
- * earlier epoch holds a line `jurors`. Version 5 is a table that goes on with its roll calls (wire/roll_call.h):
+ * earlier epoch holds a line `jurors`. Version 5 is a table that goes on with its roll calls (wire/juries/roll_call.h):
  *
  *     ballots-hash <hash>                                 before the first
  *     jurors <text>                                       before the first, and wherever they change
  *     ballots <text>                                      one for each
  *
- * From rules 11 on, further lines `later` may have its late ballots (wire/ballot_box.h). The first of them holds the lines `boxes`, with
+ * From rules 11 on, further lines `later` may have its late ballots (wire/juries/ballot_box.h). The first of them holds the lines `boxes`, with
  * their count, and `box-index` and `box-proof`, which place a box in the log. The others hold that box and those before it, newest first.
  *
- * Version 6 is for the group's spot check (wire/group_check.h). `belief` is its record, and the first `later` is a table's. Then:
+ * Version 6 is for the group's spot check (wire/juries/group_check.h). `belief` is its record, and the first `later` is a table's. Then:
  *
  *     row <text>                                          one for each case
  *     box <base64>                                        all of its ballot boxes, newest first, or none
@@ -78,9 +78,9 @@
 
 #include "crypto/merkle.h"
 #include "crypto/trie_proof.h"
-#include "wire/docket.h"
 #include "wire/handover.h"
 #include "wire/item_path.h"
+#include "wire/juries/docket.h"
 #include "wire/topic.h"
 
 /* The most past epochs that version 1 can span. */

@@ -7,9 +7,9 @@
 #include "base/check.h"
 #include "codec/cbor.h"
 #include "crypto/sha256.h"
-#include "wire/calibrated.h"
 #include "wire/field.h"
 #include "wire/handover.h"
+#include "wire/questions/calibrated.h"
 
 static void put_signature(struct writer *writer, const uint8_t signature[SIGNATURE_BYTES]) {
     cbor_put_bytes(writer, slice_of(signature, SIGNATURE_BYTES));

@@ -19,7 +19,7 @@
  *     topic    [10, name, topic terms or null]
  *              from rules 6 on, a list's may end with its list terms, unless they are plain
  *              from rules 11 on, a jury's timing may be followed by its checkers
- *     check    [11, ...], from rules 11 on (wire/checkers.h)
+ *     check    [11, ...], from rules 11 on (wire/juries/checkers.h)
  * Log-likelihoods, priors, cap and decide_at are int64 counts of quanta (1e-9 nat). A reconfigure sets only those of
  * its last three fields that its change needs (docs/trust/protocol.md 8).
  *
@@ -36,7 +36,7 @@
 #include "crypto/sha256.h"
 #include "quorum/level.h"
 #include "wire/about.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 #include "wire/readiness.h"
 #include "wire/terms.h"
 
@@ -109,7 +109,7 @@ struct item_subject {
 
 /* What a report in a list can say besides its weight. All zeros: nothing. */
 struct report_marks {
-    enum reach_of_name reach; /* REACH_ITSELF unless the subject is a name (wire/cover.h) */
+    enum reach_of_name reach; /* REACH_ITSELF unless the subject is a name (wire/lists/cover.h) */
     bool is_by_hand;          /* an operator objects or insists singly, which counts for more than an import */
     uint64_t until_us;        /* its end, up to REPORT_UNTIL_MAX_US, if that is before the lifetime's; 0: none */
 };

@@ -11,9 +11,9 @@
  *                [subject or null, [lifetime_us, is_closed (0 or 1), height, time_us] or null,
  *                 [unit or null, decimals, tolerance, value, verdict, and observed_us unless it is 0] or null]]
  *               from rules 5 on always with that, and then: terms (wire/terms.h), support, topic or null,
- *               is_disputed (0 or 1), later fields (wire/later.h); in a trimmed mode, the first of them is wire/promise.h,
+ *               is_disputed (0 or 1), later fields (wire/later.h); in a trimmed mode, the first of them is wire/questions/promise.h,
  *               and in a pool without a topic, from rules 8 on, the members whose evidence the cap has cut off, unless 0;
- *               a calibrated jury's case has odds and heads before them, and in the log its entry first (wire/docket.h)
+ *               a calibrated jury's case has odds and heads before them, and in the log its entry first (wire/juries/docket.h)
  *     roster    [20, ...]                      last but one of the last block of an epoch (wire/roster.h)
  *     state     [13, height, block hash, time_us, questions root, members root, parameters root]
  *               from rules 5 on also: subjects root, topics root (wire/topic.h), settled_us, later fields
@@ -35,7 +35,7 @@
 #include "wire/genesis.h"
 #include "wire/item.h"
 #include "wire/later.h"
-#include "wire/promise.h"
+#include "wire/questions/promise.h"
 
 enum record_kind {
     RECORD_GENESIS = 0,
@@ -46,14 +46,14 @@ enum record_kind {
     RECORD_MEMBER = 15,
     RECORD_PARAMETERS = 16,
     RECORD_SUSPICION = 17,
-    RECORD_CALIBRATION = 18, /* these two in wire/calibrated.h */
+    RECORD_CALIBRATION = 18, /* these two in wire/questions/calibrated.h */
     RECORD_CALIBRATED = 19,
     RECORD_EPOCH = 20,      /* in wire/roster.h */
     RECORD_HANDOVER = 21,   /* in wire/handover.h; not a leaf */
     RECORD_RENEWAL = 22,    /* in wire/renewal.h */
     RECORD_TOPIC = 23,      /* in wire/topic.h */
-    RECORD_BALLOT_BOX = 24, /* in wire/ballot_box.h */
-    RECORD_SPOT_CHECK = 25, /* in wire/group_check.h */
+    RECORD_BALLOT_BOX = 24, /* in wire/juries/ballot_box.h */
+    RECORD_SPOT_CHECK = 25, /* in wire/juries/group_check.h */
 };
 
 /* A standing question is decided while it has a verdict, otherwise open; undecided if it ends without one. */
@@ -118,7 +118,7 @@ static inline bool record_belief_is_open(const struct record_belief *belief) {
     return belief->about.lifetime_us > 0 ? !belief->is_closed : belief->status == QUESTION_OPEN;
 }
 
-/* Whether it is a subject of a jury or a series (wire/round.h). */
+/* Whether it is a subject of a jury or a series (wire/juries/round.h). */
 static inline bool record_belief_is_round(const struct record_belief *belief) {
     return belief->topic.bytes > 0 && belief->mode != MODE_POOL;
 }

@@ -18,7 +18,7 @@
 #include "base/limits.h"
 #include "base/status.h"
 #include "wire/about.h"
-#include "wire/checkers.h"
+#include "wire/juries/checkers.h"
 
 /* An ask uses 3 for a pool with the arithmetic of rules 1. Topics have only the first three. */
 enum question_mode { MODE_PANEL = 0, MODE_POOL = 1, MODE_NUMBER = 2, MODE_MEDIAN = 4, MODE_INDEPENDENT = 5 };

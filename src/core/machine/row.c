@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "wire/field.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum { ROW_KEY_BYTES = 1 + OBSERVATION_TAG_BYTES };
 enum { ROW_BALLOTS_USUAL = 7, ROW_BELIEF_BYTES_USUAL = 56, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 48) };

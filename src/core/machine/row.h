@@ -106,7 +106,7 @@ uint64_t row_next_end_us(const struct row *row, uint64_t lifetime_us);
 /* What a calibrated jury's case has in place of reports. */
 struct row_ballot {
     uint32_t member;
-    int32_t vote; /* as in wire/round.h */
+    int32_t vote; /* as in wire/juries/round.h */
     uint32_t odds;
     uint64_t number; /* among its member's ballots */
     uint64_t cast_us;

@@ -14,7 +14,7 @@
 #include "machine/subjects.h"
 #include "machine/sweep.h"
 #include "machine/tombstones.h"
-#include "wire/roll_call.h"
+#include "wire/juries/roll_call.h"
 
 /* One question in memory of its own, with uncommitted items on top. */
 struct preview {

@@ -1,7 +1,7 @@
 /* Topics and subjects in a snapshot (docs/clients/formats.md). Ids, lists and hashes are derived, and are computed again. */
 #include "machine/state.h"
 #include "wire/field.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 OUTLET_COVERS(struct subjects,
               3 * sizeof(struct trie) + 96 + sizeof(struct sealed_ids) + TOPICS_MAX * sizeof(struct cover_tree));

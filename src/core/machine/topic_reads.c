@@ -3,7 +3,7 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "machine/state.h"
-#include "wire/nearest.h"
+#include "wire/lists/nearest.h"
 
 /* Topics. */
 

@@ -74,7 +74,7 @@ struct machine_round {
     uint32_t wanted;   /* members who have to report */
     struct member_set heard;
     struct member_set hidden;    /* those of them whose ballots are not opened */
-    int64_t values[MEMBERS_MAX]; /* readings or votes (wire/round.h); BALLOT_ABSTAINS where there is none */
+    int64_t values[MEMBERS_MAX]; /* readings or votes (wire/juries/round.h); BALLOT_ABSTAINS where there is none */
     uint32_t odds[MEMBERS_MAX];  /* of the votes in a calibrated jury */
 };
 /* False if the question is something else, or sealed. */

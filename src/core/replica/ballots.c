@@ -10,7 +10,7 @@
 #include "crypto/sha256.h"
 #include "machine/topic_reads.h"
 #include "replica/state.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 /* Each costs a signature. */
 enum { BALLOTS_PER_TURN = 256 };

@@ -8,10 +8,10 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "machine/topic_reads.h"
-#include "wire/group_check.h"
 #include "wire/handover_file.h"
+#include "wire/juries/group_check.h"
+#include "wire/juries/roll_call.h"
 #include "wire/line.h"
-#include "wire/roll_call.h"
 
 /* Appends a copy. Overflow is checked once, at the end. */
 static struct slice certificate_piece(struct writer *pieces, struct slice bytes) {

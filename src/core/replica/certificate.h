@@ -10,7 +10,7 @@
 #include "crypto/merkle.h"
 #include "replica/replica.h"
 #include "wire/certificate.h"
-#include "wire/nearest.h"
+#include "wire/lists/nearest.h"
 
 /* The log as a ledger keeps it. Leaves are borrowed until the next read. */
 struct certificate_log {

@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "replica/state.h"
-#include "wire/roll_call.h"
+#include "wire/juries/roll_call.h"
 
 /* Interval between requests for a missing handover. */
 #define HANDOVER_US UINT64_C(1000000)

@@ -129,7 +129,7 @@ enum status replica_submit_hashed(struct replica *replica, struct replica_time n
                                   struct slice content, uint64_t *ret_seq, uint32_t *ret_index) MUST_USE;
 /* A hint for the processor's cache: this item will be submitted soon. */
 void replica_foresee(const struct replica *replica, const struct hashed_item *hashed);
-/* Turns a vote (wire/round.h) into its commitment, which this member opens by itself once voting has closed.
+/* Turns a vote (wire/juries/round.h) into its commitment, which this member opens by itself once voting has closed.
  * STATUS_NOT_ALLOWED without a key in the roster. */
 enum status replica_hide_vote(const struct replica *r, struct item_tell *tell) MUST_USE;
 /* Members not known to support these rules. The first release refuses a batch that proposes rules, and everything

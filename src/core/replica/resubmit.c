@@ -8,7 +8,7 @@
 #include "codec/cbor.h"
 #include "machine/topic_reads.h"
 #include "replica/state.h"
-#include "wire/observation.h"
+#include "wire/lists/observation.h"
 
 static void abandoned_drop_oldest(struct abandoned *abandoned) {
     memmove(abandoned->tips, abandoned->tips + 1, --abandoned->count * sizeof *abandoned->tips);

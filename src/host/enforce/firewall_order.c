@@ -1,7 +1,7 @@
 /* An order is its verb, the family, the prefix's length and its sixteen bytes. */
 #include "enforce/firewall_order.h"
 
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 void firewall_order_put(struct writer *writer, const struct firewall_order *order) {
     writer_put_u8(writer, (uint8_t)order->verb);

@@ -6,7 +6,7 @@
 
 #include "base/planted_bug.h"
 #include "text/array.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 enum { COPY_SLAB_BYTES = 1 << 20 };
 

@@ -15,7 +15,7 @@
 #include "home/machine_clock.h"
 #include "publish/blocklist.h"
 #include "text/array.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 /* The certificate is for newcomers and the timer. It is renewed at about this rate, but at least every quarter of an hour, which is well
  * within the age that both accept. A quiet mirror saves up for the next changes. */

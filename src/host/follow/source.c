@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 enum { SOURCE_HTTP_OK = 200, SOURCE_HTTP_NOT_MODIFIED = 304 };
 /* How a member of 0.2.0 meets `since`. */

@@ -12,7 +12,7 @@
 #include "follow/host_clock.h"
 #include "home/complaint.h"
 #include "home/log.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 /* A scout's turn, in intervals. */
 enum { TURNS_INTERVALS = 4 };

@@ -4,7 +4,7 @@
 #define API_CHECK_DOUBT_H
 
 #include "text/refusal.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
 /* `votes` is PRODUCT_VOTES of index/check_file.h. STATUS_CONFLICT if three quarters of the members with enough votes look wrong:
  * they would be much better with the answers a row further up or down, or they are often wrong and no better than by chance. */

@@ -6,7 +6,7 @@
 
 #include "machine/topic_reads.h"
 #include "text/text.h"
-#include "wire/observation.h"
+#include "wire/lists/observation.h"
 
 /* The deciding entry if it is another subject's; otherwise NULL. */
 const struct list_entry *finding_cover(const struct machine_finding *finding, struct slice subject);

@@ -1,7 +1,7 @@
 /* Votes and readings from clients (api/round.h). */
 #include "api/round.h"
 
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum status round_form_name(const struct series_terms *series, uint64_t observed_us, char subject[SUBJECT_BYTES_MAX],
                             struct slice *text, struct refusal *ret_refusal) {

@@ -1,4 +1,4 @@
-/* GET /v1/topics/{topic}/certificate?since=HEIGHT: what has changed in a list (wire/delta.h).
+/* GET /v1/topics/{topic}/certificate?since=HEIGHT: what has changed in a list (wire/lists/delta.h).
  *
  * A thousand followers may wait for the same change. So a delta is built once, and all whose lists were the same share it. */
 #ifndef HTTP_DELTAS_H

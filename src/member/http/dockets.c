@@ -1,5 +1,5 @@
 /* Whoever acts on a calibrated jury wants its cases by the thousand, and none left out. These reads serve a range of its docket
- * (wire/docket.h): as one certificate, or as JSON with the ballots. They show only what is certified.
+ * (wire/juries/docket.h): as one certificate, or as JSON with the ballots. They show only what is certified.
  *
  * Entries link backwards, so the lines are gathered newest first, and turned round at the end. */
 #include <inttypes.h>
@@ -13,8 +13,8 @@
 #include "index/docket_search.h"
 #include "machine/juries/check_reads.h"
 #include "wire/certificate.h"
+#include "wire/juries/roll_call.h"
 #include "wire/line.h"
-#include "wire/roll_call.h"
 
 /* Cases in one portion, a millisecond or two, and in one table. */
 enum { DOCKETS_PORTION = 256 };

@@ -10,7 +10,7 @@
 #include "http/applied.h"
 #include "http/metrics.h"
 #include "http/state.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 /* One that waits for changes comes back every 20 seconds. */
 enum { FOLLOWERS_SILENT_US = 60 * 1000000 };

@@ -14,7 +14,7 @@
 #include "http/contents.h"
 #include "http/resource.h"
 #include "index/mentions.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 /* The scan limit per request. */
 enum { BATCHES_LOOKED_AT = 2048, HEIGHTS_LOOKED_AT = 512 };

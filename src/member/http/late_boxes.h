@@ -1,11 +1,11 @@
 /* An early jury's verdicts lack the ballots that came after them, so a read of its cases first goes through their ballot boxes
- * (wire/ballot_box.h). A certificate gets the boxes whole, with a proof. JSON gets each case's ballots, and since one window's boxes can span
+ * (wire/juries/ballot_box.h). A certificate gets the boxes whole, with a proof. JSON gets each case's ballots, and since one window's boxes can span
  * many pages, the server keeps those of the following cases too. */
 #ifndef HTTP_LATE_BOXES_H
 #define HTTP_LATE_BOXES_H
 
 #include "text/text.h"
-#include "wire/ballot_box.h"
+#include "wire/juries/ballot_box.h"
 
 struct http;
 struct request;

@@ -26,7 +26,7 @@
 #include "http/taxii.h"
 #include "http/witnesses.h"
 #include "index/search.h"
-#include "wire/docket.h"
+#include "wire/juries/docket.h"
 
 /* Acknowledgement levels; each implies the earlier ones (docs/trust/protocol.md 2). */
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };

@@ -17,7 +17,7 @@
 #include "machine/juries/jury_reads.h"
 #include "publish/terms.h"
 #include "subject/subject.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 /* Adds detail where the status alone says too little. */
 static enum status refuse_item(const struct request *request, enum item_kind kind, enum status status,

@@ -5,7 +5,7 @@
 
 #include "replica/replica.h"
 #include "text/text.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
 /* All but the first two need a record with answers. */
 enum check_product {

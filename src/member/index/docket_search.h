@@ -1,5 +1,5 @@
 /* A reader wants a jury's cases after some number or time, and the log has them among all else. Their entries link back to each
- * other (wire/docket.h), so they are found without a table that a restore would have to rebuild. */
+ * other (wire/juries/docket.h), so they are found without a table that a restore would have to rebuild. */
 #ifndef INDEX_DOCKET_SEARCH_H
 #define INDEX_DOCKET_SEARCH_H
 

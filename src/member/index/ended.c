@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "index/series.h"
-#include "wire/calibrated.h"
+#include "wire/questions/calibrated.h"
 
 bool ended_is_final(const struct record_belief *belief) {
     return (belief->topic.bytes == 0 || record_belief_is_round(belief)) && !record_belief_is_open(belief);

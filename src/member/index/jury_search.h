@@ -1,4 +1,4 @@
-/* A reader wants one of a jury's spot checks, or the ballot boxes of some cases. Their links (wire/jury_link.h) lead to them without a table
+/* A reader wants one of a jury's spot checks, or the ballot boxes of some cases. Their links (wire/juries/jury_link.h) lead to them without a table
  * that a restore would have to rebuild. */
 #ifndef INDEX_JURY_SEARCH_H
 #define INDEX_JURY_SEARCH_H

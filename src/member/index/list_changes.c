@@ -6,7 +6,7 @@
 
 #include "machine/topic_reads.h"
 #include "text/array.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 /* More than a replica keeps signatures for. */
 enum { LIST_PROOFS_MAX = 64 };

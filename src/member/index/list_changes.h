@@ -1,4 +1,4 @@
-/* A follower wants only what has changed in a list since its height (wire/delta.h), but the state knows only the present. So a
+/* A follower wants only what has changed in a list since its height (wire/lists/delta.h), but the state knows only the present. So a
  * member keeps a **journal** of each list: the line that each change of an entry would have in a delta, by height.
  *
  * The state also runs ahead of its certificates, under load without a pause. So a journal has the topic's record and its proof

@@ -5,7 +5,7 @@
 #include "machine/topic_reads.h"
 #include "publish/cutouts.h"
 #include "text/array.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 /* Networks in one turn of the loop. */
 enum { TRIMMING_PORTION = 128 };

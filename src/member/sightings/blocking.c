@@ -4,7 +4,7 @@
 
 #include "base/num.h"
 #include "publish/blocklist.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 /* The formula. */
 

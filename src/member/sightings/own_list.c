@@ -8,7 +8,7 @@
 #include "subject/tree.h"
 #include "text/array.h"
 #include "text/intern.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 /* A report is packed into words: its source, its reach, then its ratios. */
 enum { OWN_SOURCE, OWN_REACH, OWN_RATIOS };

@@ -12,8 +12,8 @@
 #include "machine/juries/jury_reads.h"
 #include "machine/topic_reads.h"
 #include "verifier/table.h"
+#include "wire/juries/round.h"
 #include "wire/line.h"
-#include "wire/round.h"
 
 #define CHOOSERS_TOPIC   "chosen"
 #define CHOOSERS_TURN_US UINT64_C(1000000)

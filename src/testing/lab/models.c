@@ -8,8 +8,8 @@
 #include "conformal/conformal.h"
 #include "lab/group.h"
 #include "machine/topic_reads.h"
+#include "wire/juries/round.h"
 #include "wire/line.h"
-#include "wire/round.h"
 
 #define MODELS_TOPIC "models"
 enum { MODELS_BLOCK_CASES = 1000, MODELS_NAME_BYTES = 12 };

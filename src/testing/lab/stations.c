@@ -7,7 +7,7 @@
 #include "belief/series.h"
 #include "lab/group.h"
 #include "machine/topic_reads.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 #define STATIONS_MINUTE_US UINT64_C(60000000)
 enum { STATIONS_THIRD = STATIONS_TOLERANCE / 3, STATIONS_BROKEN_ROUNDS = 100 };

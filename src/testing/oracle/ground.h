@@ -1,5 +1,5 @@
 /* A check of covers is worth little if it asks the code under test what contains what. So a **ground**, a subject as the oracle
- * knows it, finds the one above it by cutting text, with the C library's reader of addresses and nothing of wire/cover.c. */
+ * knows it, finds the one above it by cutting text, with the C library's reader of addresses and nothing of wire/lists/cover.c. */
 #ifndef ORACLE_GROUND_H
 #define ORACLE_GROUND_H
 

@@ -3,7 +3,7 @@
 #include "base/rules.h"
 #include "machine/topic_reads.h"
 #include "sim/world.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum { JURY_ONE_IN_MOST = 6, JURY_CASES_AT_ONCE = 4, JURY_CASE_EVERY_US = 500000 };
 

@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "belief/series.h"
 #include "machine/topic_reads.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum { SIM_ROUND_TOLERANCE = 10, SIM_ROUND_TRUTH = 1000 };
 

@@ -8,7 +8,7 @@
 #include "crypto/sha256.h"
 #include "machine/questions/ownerless.h"
 #include "sim/world.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 /* A tell's content is its observation. */
 enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item) {

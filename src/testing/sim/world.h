@@ -8,7 +8,7 @@
 #include "base/prng.h"
 #include "sim/sim.h"
 #include "wire/frame.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
 #define SIM_EPOCH_US UINT64_C(1700000000000000)
 /* How long an observation is shared. */

@@ -5,7 +5,7 @@
 
 #include "conformal/spot_check.h"
 #include "wire/certificate.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
 /* It heads its memory, and borrows the record. Rows are in the order of the boxes, and members in that of the record. */
 struct group_table {

@@ -4,7 +4,7 @@
 #define VERIFIER_CHECKED_TABLE_H
 
 #include "verifier/table.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
 struct verified_check {
     struct slice record; /* for group_check_read; in the scratch */

@@ -2,7 +2,7 @@
 #ifndef VERIFIER_ENTRIES_H
 #define VERIFIER_ENTRIES_H
 
-#include "wire/nearest.h"
+#include "wire/lists/nearest.h"
 
 struct entries_tally {
     uint64_t listed; /* decided for the first hypothesis */

@@ -3,7 +3,7 @@
 #ifndef VERIFIER_FINDING_H
 #define VERIFIER_FINDING_H
 
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
 /* Drawn cases, which were sealed with a bound of at least `one_in`. */
 struct finding_sample {

@@ -1,7 +1,7 @@
 #include "verifier/late_ballots.h"
 
 #include "base/check.h"
-#include "wire/ballot_box.h"
+#include "wire/juries/ballot_box.h"
 #include "wire/line.h"
 
 /* A ballot's text is at most so many times as long as its base64. */

@@ -1,4 +1,4 @@
-/* A table's roll calls have only the ballots that came before each seal. The later ones are in ballot boxes (wire/ballot_box.h), which
+/* A table's roll calls have only the ballots that came before each seal. The later ones are in ballot boxes (wire/juries/ballot_box.h), which
  * released readers skip. Boxes are not in the table's order, so they are proven first, and joined to the roll calls by whoever has memory. */
 #ifndef VERIFIER_LATE_BALLOTS_H
 #define VERIFIER_LATE_BALLOTS_H

@@ -1,10 +1,10 @@
 /* A table's certificate proves its last verdict like any other. This is the rest: that its rows are exactly those that lead up to
- * that verdict in the jury's docket (wire/docket.h). */
+ * that verdict in the jury's docket (wire/juries/docket.h). */
 #ifndef VERIFIER_TABLE_H
 #define VERIFIER_TABLE_H
 
 #include "wire/certificate.h"
-#include "wire/roll_call.h"
+#include "wire/juries/roll_call.h"
 
 /* What a jury's record says, as the certificate was signed. */
 struct verified_jury {

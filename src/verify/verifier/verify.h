@@ -11,8 +11,8 @@
 #include "verifier/entries.h"
 #include "verifier/logged.h"
 #include "verifier/table.h"
-#include "wire/calibrated.h"
 #include "wire/certificate.h"
+#include "wire/questions/calibrated.h"
 
 /* The steps in order, each relying on the earlier ones: what it establishes, and the message if it fails. */
 #define VERIFY_STEP_TABLE(X)                                                                                                                   \

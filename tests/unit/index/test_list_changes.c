@@ -12,7 +12,7 @@
 #include "../seed.h"
 #include "base/prng.h"
 #include "machine/topic_reads.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 enum { SUBJECTS = 64, HEIGHTS = 400 };
 

@@ -8,7 +8,7 @@
 #include "codec/cbor.h"
 #include "machine/state.h"
 #include "stage.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum { DRAWS_MEMBERS = 7, DRAWS_CASES = 20 };
 

@@ -6,8 +6,8 @@
 #include "base/region.h"
 #include "machine/state.h"
 #include "stage.h"
-#include "wire/roll_call.h"
-#include "wire/round.h"
+#include "wire/juries/roll_call.h"
+#include "wire/juries/round.h"
 
 #define JURORS_WINDOW_US UINT64_C(600000000)
 #define JURORS_DAY_US    UINT64_C(86400000000)

@@ -6,7 +6,7 @@
 #include "machine/state.h"
 #include "stage.h"
 #include "standing/penalties.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 #define ROUNDS_MINUTE_US UINT64_C(60000000)
 

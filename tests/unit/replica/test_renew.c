@@ -11,7 +11,7 @@
 #include "cluster.h"
 #include "ledger/restorer.h"
 #include "machine/topic_reads.h"
-#include "wire/observation.h"
+#include "wire/lists/observation.h"
 
 static const uint64_t SECONDS = 1000000;
 

@@ -3,7 +3,7 @@
 
 #include "../crypto/seeded.h"
 #include "sightings/own_list.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 enum { OWN_TEST_SUBJECTS = 300 };
 

@@ -12,7 +12,7 @@
 #include "../replica/cluster.h"
 #include "machine/topic_reads.h"
 #include "sightings/fleet.h"
-#include "wire/observation.h"
+#include "wire/lists/observation.h"
 
 enum { TICK_US = 250, SECOND_US = 1000000 };
 

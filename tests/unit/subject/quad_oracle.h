@@ -7,7 +7,7 @@
 #include "codec/ipv4.h"
 #include "subject/prefix.h"
 #include "subject/subject.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 /* Returns what is wrong, or NULL. */
 static inline const char *quad_oracle_check(struct slice text) {

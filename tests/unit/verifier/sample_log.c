@@ -6,7 +6,7 @@
 
 #include "../wire/sample.h"
 #include "crypto/sha256.h"
-#include "wire/calibrated.h"
+#include "wire/questions/calibrated.h"
 
 enum { LEAVES_MAX = 8 };
 

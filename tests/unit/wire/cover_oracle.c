@@ -3,7 +3,7 @@
 #include "codec/utf8.h"
 #include "subject/prefix.h"
 #include "subject/subject.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 static bool oracle_is_ip(enum cover_kind kind) { return kind == COVER_ADDRESS || kind == COVER_NETWORK; }
 

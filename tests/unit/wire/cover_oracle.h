@@ -1,4 +1,4 @@
-/* Holds wire/cover.h against src/common/subject, which spells subjects and knows what a network contains. */
+/* Holds wire/lists/cover.h against src/common/subject, which spells subjects and knows what a network contains. */
 #ifndef TESTS_COVER_ORACLE_H
 #define TESTS_COVER_ORACLE_H
 

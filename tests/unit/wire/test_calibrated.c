@@ -1,5 +1,5 @@
-/* Tests of wire/calibrated.h. */
-#include "wire/calibrated.h"
+/* Tests of wire/questions/calibrated.h. */
+#include "wire/questions/calibrated.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
-/* Tests of wire/cover.h. */
-#include "wire/cover.h"
+/* Tests of wire/lists/cover.h. */
+#include "wire/lists/cover.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
-/* Tests of wire/delta.h: the form of the file. The keys of "c", "b" and "a" ascend in that order. */
-#include "wire/delta.h"
+/* Tests of wire/lists/delta.h: the form of the file. The keys of "c", "b" and "a" ascend in that order. */
+#include "wire/lists/delta.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

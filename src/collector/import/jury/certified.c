@@ -10,7 +10,7 @@
 #include "text/scan.h"
 #include "verifier/late_ballots.h"
 #include "verifier/verify.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 _Static_assert((int)ROLL_NO_BALLOT == (int)LINEUP_MISSING && (int)BALLOT_ABSTAINS == (int)LINEUP_ABSTAINS,
                "a vote for no class is an answer as it is");

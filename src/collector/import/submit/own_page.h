@@ -4,7 +4,7 @@
 #define IMPORT_OWN_PAGE_H
 
 #include "text/json.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 /* Texts are borrowed from the page. What it lacks is empty or 0. */
 struct own_page_report {

@@ -3,7 +3,7 @@
 #define IMPORT_CLAIMS_H
 
 #include "import/weigh/model.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 struct claim {
     struct slice subject; /* canonical */

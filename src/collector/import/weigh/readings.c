@@ -10,7 +10,7 @@
 #include "reader/field/amount.h"
 #include "reader/field/unit.h"
 #include "text/array.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 struct readings_work {
     struct readings *readings;

@@ -12,7 +12,7 @@
 #include "text/plain.h"
 #include "text/scan.h"
 #include "text/words.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 /* "--map 1=spam" is about votes, and not about the subject or the judge that is called 1. */
 static struct slice row_map(const struct row_work *work, uint32_t column, struct slice value) {

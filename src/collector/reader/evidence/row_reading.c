@@ -14,7 +14,7 @@
 #include "text/scan.h"
 #include "text/words.h"
 #include "wire/field.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum status row_spell(const struct row_work *work, const struct cell *cell, struct slice text,
                       char ret_number[AMOUNT_BYTES_MAX + 1]) {

@@ -1,5 +1,5 @@
 /* A case's ballots leave the state with it. From RULES_LATE_BALLOTS on, those that its verdict can't hold go into the log in ballot boxes
- * (wire/ballot_box.h). A spot check takes whole boxes, so the state also remembers a few **marks** between them: where a check that can't
+ * (wire/juries/ballot_box.h). A spot check takes whole boxes, so the state also remembers a few **marks** between them: where a check that can't
  * take all cases ends, and up to where they have become too old.
  *
  * Invariant: between blocks, no box is half filled. */

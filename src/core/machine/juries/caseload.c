@@ -4,7 +4,7 @@
 #include "base/planted_bug.h"
 #include "machine/juries/attendance.h"
 #include "machine/state.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 /* Counts. */
 

@@ -4,9 +4,9 @@
 #define MACHINE_CHECK_READS_H
 
 #include "machine/juries/jury_reads.h"
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
-/* The newest end of linked records (wire/jury_link.h). Its leaves are as in struct docket. */
+/* The newest end of linked records (wire/juries/jury_link.h). Its leaves are as in struct docket. */
 struct jury_chain {
     uint64_t count;
     uint64_t leaves[64];

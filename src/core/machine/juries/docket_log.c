@@ -3,7 +3,7 @@
 #include "base/check.h"
 #include "base/planted_bug.h"
 #include "machine/state.h"
-#include "wire/roll_call.h"
+#include "wire/juries/roll_call.h"
 
 static void docket_log_name_jurors(struct machine *machine) {
     const struct roster *roster = &machine->membership.roster;

@@ -1,4 +1,4 @@
-/* The state can't pay for the ballots of every sealed case. So only the log has a docket's entries (wire/docket.h), and the state
+/* The state can't pay for the ballots of every sealed case. So only the log has a docket's entries (wire/juries/docket.h), and the state
  * keeps just enough to append the next. */
 #ifndef MACHINE_DOCKET_LOG_H
 #define MACHINE_DOCKET_LOG_H

@@ -1,5 +1,5 @@
 /* A calibrated jury takes thousands of ballots at a time, and most of them change nothing but a count. So its open cases only
- * collect, and are judged once, as they are sealed. Then they enter its docket (wire/docket.h) and its members' records
+ * collect, and are judged once, as they are sealed. Then they enter its docket (wire/juries/docket.h) and its members' records
  * (standing/juror.h), for which a plain jury's rounds count too. */
 #ifndef MACHINE_JURIES_H
 #define MACHINE_JURIES_H

@@ -1,4 +1,4 @@
-/* Ballot boxes and spot checks link back alike (wire/jury_link.h). The state keeps just enough to append the next. */
+/* Ballot boxes and spot checks link back alike (wire/juries/jury_link.h). The state keeps just enough to append the next. */
 #ifndef MACHINE_JURY_CHAIN_H
 #define MACHINE_JURY_CHAIN_H
 

@@ -4,7 +4,7 @@
 
 #include "machine/machine.h"
 #include "standing/juror.h"
-#include "wire/docket.h"
+#include "wire/juries/docket.h"
 
 /* machine/juries/attendance.h */
 struct attendance {
@@ -19,7 +19,7 @@ struct attendance {
 struct docket {
     struct docket_position sealed;
     uint64_t decided;
-    struct hash called; /* the running hash of its roll calls (wire/roll_call.h) */
+    struct hash called; /* the running hash of its roll calls (wire/juries/roll_call.h) */
     /* Of the cases that docket_skip leads through from the newest, oldest first: one for each bit in its number. */
     uint64_t leaves[64];
     struct attendance attendance;

@@ -9,7 +9,7 @@
 #include "codec/cbor.h"
 #include "machine/juries/round_reads.h"
 #include "machine/state.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum { ROUND_HIDDEN = BALLOT_ABSTAINS - 1, ROUND_COMMITMENT_WORDS = HASH_BYTES / 8 };
 

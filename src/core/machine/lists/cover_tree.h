@@ -1,12 +1,12 @@
 /* Rows are found by a hash, which says nothing about what contains what. This radix tree has one topic's rows by their keys
- * (wire/cover.h), like a routing table: those above a subject lie on the way to it, and those inside it below its node.
+ * (wire/lists/cover.h), like a routing table: those above a subject lie on the way to it, and those inside it below its node.
  *
  * Invariants: a node without a row has two children. So the shape follows from the rows alone, and needs no saving. */
 #ifndef MACHINE_COVER_TREE_H
 #define MACHINE_COVER_TREE_H
 
 #include "base/pool.h"
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 struct row;
 

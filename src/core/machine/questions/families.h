@@ -9,7 +9,7 @@
 #include "base/arena.h"
 #include "base/outlet.h"
 #include "machine/questions/registry.h"
-#include "wire/calibrated.h"
+#include "wire/questions/calibrated.h"
 
 /* Families at a time. */
 #define FAMILIES_MAX 4096u

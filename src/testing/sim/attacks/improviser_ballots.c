@@ -5,7 +5,7 @@
 #include "base/rules.h"
 #include "codec/cbor.h"
 #include "sim/attacks/rigger.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum { FLOOD_CASES_MOST = 200 };
 

@@ -10,7 +10,7 @@
 #include "codec/cbor.h"
 #include "machine/questions/ownerless.h"
 #include "machine/topic_reads.h"
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 enum { ITEMS_MAX = 12, NAME_BYTES = 48, NEWEST_QUESTIONS = 4 };
 

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "sim/hosts/state.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 #define FOLLOWER_PAUSE_US (SIM_SECOND_US / 50)
 #define FOLLOWER_RETRY_US (SIM_SECOND_US / 2)

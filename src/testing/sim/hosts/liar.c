@@ -2,7 +2,7 @@
  * with, and no key. Healing does not stop it. */
 #include "base/check.h"
 #include "sim/hosts/state.h"
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 /* A line of the answer, drawn from those that begin with the word. False if it has none. */
 static bool liar_draw_line(struct sim_call *call, const char *word, struct slice *ret_line) {

@@ -1,4 +1,4 @@
-#include "wire/promise.h"
+#include "wire/questions/promise.h"
 
 #include "wire/field.h"
 #include "wire/later.h"

@@ -1,9 +1,9 @@
-#include "wire/roll_call.h"
+#include "wire/juries/roll_call.h"
 
 #include "base/check.h"
 #include "wire/field.h"
+#include "wire/juries/round.h"
 #include "wire/line.h"
-#include "wire/round.h"
 
 enum { ROLL_SEAL_FIELDS = 3 };
 

@@ -1,4 +1,4 @@
-#include "wire/jury_link.h"
+#include "wire/juries/jury_link.h"
 
 #include "wire/field.h"
 

@@ -1,5 +1,5 @@
 /* Writes and parses deltas. Invariant: delta_read accepts only what the writers here and in certificate.c can write. */
-#include "wire/delta.h"
+#include "wire/lists/delta.h"
 
 #include "wire/field.h"
 #include "wire/line.h"

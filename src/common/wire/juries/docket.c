@@ -1,9 +1,9 @@
-#include "wire/docket.h"
+#include "wire/juries/docket.h"
 
 #include "base/check.h"
 #include "wire/field.h"
+#include "wire/juries/round.h"
 #include "wire/line.h"
-#include "wire/round.h"
 
 enum { DOCKET_ENTRY_FIELDS = 6, DOCKET_BALLOT_FIELDS = 3, DOCKET_CHECK_BYTES = 4 };
 

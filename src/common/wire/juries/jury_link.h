@@ -1,11 +1,11 @@
 /* A jury's ballot boxes and its spot checks lie in the log among all else. Each kind is numbered from 1, and links back as the
- * docket's entries do (wire/docket.h), so any of them is found from the newest in O(log^2) reads. Both kinds begin alike:
+ * docket's entries do (wire/juries/docket.h), so any of them is found from the newest in O(log^2) reads. Both kinds begin alike:
  *
  *     [kind, topic, the jury's first height, number, previous leaf, skip leaf, ...] */
 #ifndef WIRE_JURY_LINK_H
 #define WIRE_JURY_LINK_H
 
-#include "wire/docket.h"
+#include "wire/juries/docket.h"
 
 struct jury_link {
     char topic[TOPIC_NAME_BYTES_MAX + 1];

@@ -1,4 +1,4 @@
-#include "wire/cover.h"
+#include "wire/lists/cover.h"
 
 #include "base/num.h"
 #include "codec/ipv4.h"

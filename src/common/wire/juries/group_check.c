@@ -1,4 +1,4 @@
-#include "wire/group_check.h"
+#include "wire/juries/group_check.h"
 
 #include "wire/field.h"
 #include "wire/line.h"

@@ -1,4 +1,4 @@
-#include "wire/nearest.h"
+#include "wire/lists/nearest.h"
 
 static enum status nearest_look(const struct nearest_list *list, struct slice subject, struct nearest *ret_nearest) {
     struct list_entry entry;

@@ -11,7 +11,7 @@
 #ifndef WIRE_ROLL_CALL_H
 #define WIRE_ROLL_CALL_H
 
-#include "wire/docket.h"
+#include "wire/juries/docket.h"
 #include "wire/roster.h"
 
 enum {

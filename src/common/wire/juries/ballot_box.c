@@ -1,4 +1,4 @@
-#include "wire/ballot_box.h"
+#include "wire/juries/ballot_box.h"
 
 #include "crypto/merkle.h"
 #include "wire/field.h"

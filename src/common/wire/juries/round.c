@@ -1,4 +1,4 @@
-#include "wire/round.h"
+#include "wire/juries/round.h"
 
 #include "base/check.h"
 #include "codec/rfc3339.h"

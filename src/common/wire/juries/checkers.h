@@ -63,7 +63,7 @@ enum check_step {
     CHECK_COMMIT, /* the record's block          a commitment */
     CHECK_REVEAL, /* likewise                    a secret */
     CHECK_ANSWER, /* the seed                    a class for each drawn case in the table's order, or 255 for a blank */
-    CHECK_SUM_UP,  /* likewise                    a summary (wire/group_check.h) */
+    CHECK_SUM_UP,  /* likewise                    a summary (wire/juries/group_check.h) */
     CHECK_ABANDON, /* the opening's nonce        nothing */
 };
 /* "opening", "commitment", "secret", "answers", "summary" or "abandonment". */

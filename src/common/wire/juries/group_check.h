@@ -12,7 +12,7 @@
 #ifndef WIRE_GROUP_CHECK_H
 #define WIRE_GROUP_CHECK_H
 
-#include "wire/ballot_box.h"
+#include "wire/juries/ballot_box.h"
 
 /* Of one check. A group of over 16 members has fewer cases, so that its table takes no more memory. */
 enum { CHECK_CASES_MAX = 1000000, CHECK_BALLOTS_MAX = 16 * CHECK_CASES_MAX };

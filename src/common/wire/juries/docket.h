@@ -47,7 +47,7 @@ bool docket_position_is(const struct docket_position *position, struct slice tex
 
 struct docket_ballot {
     uint32_t member;
-    int32_t vote;  /* as in wire/round.h */
+    int32_t vote;  /* as in wire/juries/round.h */
     uint32_t odds; /* 0 for an abstention */
 };
 

@@ -1,5 +1,5 @@
 /* Encodes and decodes calibration records. Invariant: reading and writing again reproduces the same bytes. */
-#include "wire/calibrated.h"
+#include "wire/questions/calibrated.h"
 
 #include "base/check.h"
 #include "codec/cbor.h"

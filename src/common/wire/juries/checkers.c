@@ -1,4 +1,4 @@
-#include "wire/checkers.h"
+#include "wire/juries/checkers.h"
 
 #include "base/check.h"
 #include "wire/field.h"

@@ -9,7 +9,7 @@
 #ifndef WIRE_BALLOT_BOX_H
 #define WIRE_BALLOT_BOX_H
 
-#include "wire/jury_link.h"
+#include "wire/juries/jury_link.h"
 
 struct boxed_case {
     uint64_t number; /* in the docket */
