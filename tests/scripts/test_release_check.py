@@ -33,7 +33,7 @@ AFFECTS = {
     "src/core/lane/lane.c": CHECKS,
     "src/common/wire/item.c": CHECKS,
     "src/common/crypto/trie.c": CHECKS,
-    "src/common/belief/trimmed.c": CHECKS,
+    "src/common/belief/questions/trimmed.c": CHECKS,
     "models/in no row": CHECKS,
 }
 

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "belief/backing.h"
+#include "belief/juries/backing.h"
 #include "cmd/fit/fitting.h"
 #include "fit/judges.h"
 #include "text/fields.h"

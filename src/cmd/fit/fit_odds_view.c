@@ -1,5 +1,5 @@
 /* The report on a calibrated jury (cmd/fit/fit_odds.h), for people. */
-#include "belief/promise_words.h"
+#include "belief/questions/promise_words.h"
 #include "cmd/client/client.h"
 #include "cmd/fit/fit_odds.h"
 #include "cmd/terminal/screen.h"

@@ -1,7 +1,7 @@
 /* A jury can have a good track record and be useless, or be at the mercy of a few judges. The tables show it only to
  * those who know where to look, so `credimus fit` says it in words. */
 #include "base/check.h"
-#include "belief/backing.h"
+#include "belief/juries/backing.h"
 #include "cmd/fit/fitting.h"
 #include "cmd/terminal/screen.h"
 #include "fit/judges.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "belief/hearing.h"
+#include "belief/lists/hearing.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
 #include "cmd/import/layout_options.h"

@@ -6,10 +6,10 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
-#include "belief/backing.h"
 #include "belief/huber.h"
-#include "belief/jury.h"
-#include "belief/series.h"
+#include "belief/juries/backing.h"
+#include "belief/juries/jury.h"
+#include "belief/juries/series.h"
 #include "cmd/confined/confined.h"
 #include "cmd/import/layout_options.h"
 #include "cmd/lists/combine_terms.h"

@@ -2,8 +2,8 @@
 
 #include "api/topic.h"
 #include "base/check.h"
-#include "belief/jury.h"
-#include "belief/series.h"
+#include "belief/juries/jury.h"
+#include "belief/juries/series.h"
 #include "cmd/terminal/screen.h"
 #include "home/keys.h"
 

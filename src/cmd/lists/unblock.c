@@ -6,7 +6,7 @@
 #include "api/finding.h"
 #include "base/check.h"
 #include "base/rules.h"
-#include "belief/budgets.h"
+#include "belief/lists/budgets.h"
 #include "cmd/client/evidence.h"
 #include "cmd/lists/found.h"
 #include "cmd/lists/unapplied.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "base/num.h"
-#include "belief/promise_words.h"
+#include "belief/questions/promise_words.h"
 #include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
 #include "wire/terms.h"

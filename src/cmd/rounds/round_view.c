@@ -1,7 +1,7 @@
 #include "cmd/rounds/round_view.h"
 
 #include "base/num.h"
-#include "belief/promise_words.h"
+#include "belief/questions/promise_words.h"
 #include "cmd/ask/number_view.h"
 #include "cmd/client/client.h"
 #include "cmd/options.h"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
-#include "belief/promise_words.h"
+#include "belief/questions/promise_words.h"
 #include "cmd/ask/promise_view.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/command.h"

@@ -6,7 +6,7 @@
 #include "arrays/group_table.h"
 #include "base/check.h"
 #include "base/num.h"
-#include "belief/promise_words.h"
+#include "belief/questions/promise_words.h"
 #include "cmd/rounds/case_view.h"
 #include "cmd/terminal/output.h"
 #include "cmd/verify/check_view.h"

@@ -14,7 +14,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 #include "cmd/command.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/options.h"

@@ -5,9 +5,9 @@
 
 #include "base/check.h"
 #include "base/prng.h"
-#include "belief/backing.h"
 #include "belief/huber.h"
-#include "belief/jury.h"
+#include "belief/juries/backing.h"
+#include "belief/juries/jury.h"
 #include "fit/judges.h"
 #include "fit/regression.h"
 #include "quorum/quorum.h"

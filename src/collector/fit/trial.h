@@ -1,5 +1,5 @@
 /* A trial fits a jury's strengths, and counts how its verdicts fare on cases that the fit has not seen (credimus-fit(1)). The
- * verdicts are those of belief/jury.h, for a group of these judges with full weights and the default quorum.
+ * verdicts are those of belief/juries/jury.h, for a group of these judges with full weights and the default quorum.
  *
  * Invariant: no case is judged with strengths, or by a best judge, that its own answer has helped to choose. */
 #ifndef FIT_TRIAL_H
@@ -19,7 +19,7 @@ enum { TRIAL_BANDS = 5 };
 
 struct trial_plan {
     double share; /* the most that one judge has of all strength */
-    /* Fewer than a third of the judges hold less than half of it, and a verdict needs backing (belief/backing.h). */
+    /* Fewer than a third of the judges hold less than half of it, and a verdict needs backing (belief/juries/backing.h). */
     bool bounds_minority;
     int64_t decide_at;    /* these three as in struct terms */
     uint32_t min_support; /* at least 1 */

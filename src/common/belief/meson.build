@@ -1,6 +1,10 @@
 belief_lib = static_library('belief',
-  'capped.c', 'decision.c', 'fusion.c', 'huber.c', 'listing.c', 'load.c', 'margin.c', 'panel.c', 'pooling.c', 'promise_totals.c', 'promise_words.c', 'question.c', 'queue.c', 'reach.c', 'reading.c',
-  'hearing.c', 'backing.c', 'budgets.c', 'conformal_jury.c', 'jury.c', 'save.c', 'series.c', 'table.c', 'trimmed.c', 'trimming.c', 'witnesses.c',
+  'huber.c', 'margin.c', 'question.c',
+  'juries/backing.c', 'juries/conformal_jury.c', 'juries/jury.c', 'juries/series.c',
+  'lists/budgets.c', 'lists/hearing.c', 'lists/listing.c', 'lists/witnesses.c',
+  'questions/capped.c', 'questions/decision.c', 'questions/fusion.c', 'questions/load.c', 'questions/panel.c', 'questions/pooling.c',
+  'questions/promise_totals.c', 'questions/promise_words.c', 'questions/queue.c', 'questions/reach.c', 'questions/reading.c',
+  'questions/save.c', 'questions/table.c', 'questions/trimmed.c', 'questions/trimming.c',
   include_directories: wing_includes,
   dependencies: [base_dep, crypto_dep, quorum_dep, wire_dep])
 belief_dep = declare_dependency(link_with: belief_lib, include_directories: wing_includes,

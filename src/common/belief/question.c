@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "belief/panel.h"
+#include "belief/questions/panel.h"
 #include "belief/state.h"
 #include "quorum/quorum.h"
 

@@ -11,11 +11,11 @@
  *     panel: L_j = k * prior_j + sum over sealed observations of round(T_j)
  *
  * where T_j is the Huber location of the members' y_j, an exact fraction that is rounded once, to nearest with ties
- * to even. Pools use capped sums (belief/capped.c), or a location under rules 1 (belief/pooling.c). Trimmed questions
- * keep their evidence as pools do, and judge it by belief/trimmed.h.
+ * to even. Pools use capped sums (belief/questions/capped.c), or a location under rules 1 (belief/questions/pooling.c). Trimmed questions
+ * keep their evidence as pools do, and judge it by belief/questions/trimmed.h.
  *
  * Numbers. A numeric question is a panel in which y_0 is the reported value and only the newest observation with a
- * quorum counts (belief/reading.c).
+ * quorum counts (belief/questions/reading.c).
  *
  * Standing questions. Evidence expires one lifetime after it was submitted or its observation was sealed, and can
  * then be submitted again. In a pool, a new report on an observation replaces the member's old one at any time.

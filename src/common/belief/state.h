@@ -3,8 +3,8 @@
 #define BELIEF_STATE_H
 
 #include "belief/question.h"
-#include "belief/queue.h"
-#include "belief/table.h"
+#include "belief/questions/queue.h"
+#include "belief/questions/table.h"
 #include "quorum/tally.h"
 
 /* Sentinels for unbounded sums. */

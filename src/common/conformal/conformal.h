@@ -2,13 +2,13 @@
  * with at least a new case's gap. Its ballot then has the odds (N + 1) / (c + 1), rounded down: one over a conformal
  * p-value. If the new case is like the known ones, it is a mistake with odds of x or more at most 1 time in x.
  *
- * This is the member's half of a calibrated jury; belief/conformal_jury.h has the group's. It runs before anything is
+ * This is the member's half of a calibrated jury; belief/juries/conformal_jury.h has the group's. It runs before anything is
  * signed, and so may use floating point. libcredimus offers it, so it uses no heap and no I/O. */
 #ifndef CONFORMAL_CONFORMAL_H
 #define CONFORMAL_CONFORMAL_H
 
 #include "base/limits.h"
-#include "belief/conformal_jury.h"
+#include "belief/juries/conformal_jury.h"
 #include "conformal/guess.h"
 
 /* So that N + 1 fits a ballot. */

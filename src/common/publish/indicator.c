@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
-#include "belief/promise_words.h"
+#include "belief/questions/promise_words.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
 #include "subject/subject.h"

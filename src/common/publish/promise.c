@@ -3,9 +3,9 @@
 #include <inttypes.h>
 #include <math.h>
 
-#include "belief/promise_totals.h"
-#include "belief/promise_words.h"
-#include "belief/trimmed.h"
+#include "belief/questions/promise_totals.h"
+#include "belief/questions/promise_words.h"
+#include "belief/questions/trimmed.h"
 
 /* The leading hypothesis has 0 and none is above it: nothing overflows, and the sum is at least 1. */
 void promise_posterior(const int64_t *log_odds, uint32_t count, double *ret_posterior) {

@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "base/rules.h"
-#include "belief/reach.h"
+#include "belief/questions/reach.h"
 
 enum { TERMS_NAT_DECIMALS = 9, TERMS_SECOND_DECIMALS = 6, TERMS_RHO_DECIMALS = 3 };
 

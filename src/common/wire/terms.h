@@ -23,7 +23,7 @@
 /* An ask uses 3 for a pool with the arithmetic of rules 1. Topics have only the first three. */
 enum question_mode { MODE_PANEL = 0, MODE_POOL = 1, MODE_NUMBER = 2, MODE_MEDIAN = 4, MODE_INDEPENDENT = 5 };
 
-/* Whether it is decided by its members' trimmed totals (belief/trimmed.h). Then it has no cap, rho, margin, support or window:
+/* Whether it is decided by its members' trimmed totals (belief/questions/trimmed.h). Then it has no cap, rho, margin, support or window:
  * those terms are 0. */
 static inline bool mode_is_trimmed(enum question_mode mode) {
     return mode == MODE_MEDIAN || mode == MODE_INDEPENDENT;
@@ -58,7 +58,7 @@ struct terms {
     uint64_t deadline_us;
     struct track_record track_record; /* only a jury has one */
     bool is_first_pool;               /* as in an ask; never with a track record, or in a topic */
-    /* Of a calibrated jury (belief/conformal_jury.h); otherwise 0. Its other terms are 0, except for the window. */
+    /* Of a calibrated jury (belief/juries/conformal_jury.h); otherwise 0. Its other terms are 0, except for the window. */
     uint32_t one_in;
     bool is_by_class; /* its members measure their odds within each true class */
 };
@@ -113,7 +113,7 @@ struct series_terms {
     uint32_t relative;
 };
 
-/* As `witnesses`: as many as the other terms take; as many as suit the group's size (belief/witnesses.h). */
+/* As `witnesses`: as many as the other terms take; as many as suit the group's size (belief/lists/witnesses.h). */
 enum { WITNESSES_BY_TERMS = 0, WITNESSES_AUTO = MEMBERS_MAX + 1 };
 enum { OBJECTIONS_DEFAULT = 256, OBJECTIONS_MAX = 1000000 };
 

@@ -5,7 +5,7 @@
 #ifndef MACHINE_ROW_H
 #define MACHINE_ROW_H
 
-#include "belief/hearing.h"
+#include "belief/lists/hearing.h"
 #include "crypto/trie.h"
 #include "machine/accounts.h"
 #include "machine/extents.h"

@@ -5,7 +5,7 @@
 #ifndef MACHINE_SUBJECTS_H
 #define MACHINE_SUBJECTS_H
 
-#include "belief/listing.h"
+#include "belief/lists/listing.h"
 #include "machine/juries/caseload.h"
 #include "machine/juries/juries.h"
 #include "machine/juries/rounds.h"

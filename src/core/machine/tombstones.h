@@ -3,7 +3,7 @@
  * that of an ended question without an owner.
  *
  * Tombstones have memory of their own, outside the budget, for the newest TOMBSTONES_MAX of them. Only a round with an honest
- * member's report is ever sealed (belief/backing.h), so liars can't push any out by themselves. */
+ * member's report is ever sealed (belief/juries/backing.h), so liars can't push any out by themselves. */
 #ifndef MACHINE_TOMBSTONES_H
 #define MACHINE_TOMBSTONES_H
 

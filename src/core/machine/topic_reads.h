@@ -6,7 +6,7 @@
 #ifndef MACHINE_TOPIC_READS_H
 #define MACHINE_TOPIC_READS_H
 
-#include "belief/budgets.h"
+#include "belief/lists/budgets.h"
 #include "crypto/trie_proof.h"
 #include "machine/machine.h"
 #include "quorum/tally.h"

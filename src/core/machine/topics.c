@@ -3,9 +3,9 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "belief/huber.h"
-#include "belief/jury.h"
-#include "belief/listing.h"
-#include "belief/series.h"
+#include "belief/juries/jury.h"
+#include "belief/juries/series.h"
+#include "belief/lists/listing.h"
 #include "crypto/sha256.h"
 
 size_t topic_table_bytes(uint32_t members) {

@@ -6,8 +6,8 @@
 #define MACHINE_TOPICS_H
 
 #include "base/arena.h"
-#include "belief/budgets.h"
-#include "belief/witnesses.h"
+#include "belief/lists/budgets.h"
+#include "belief/lists/witnesses.h"
 #include "crypto/trie.h"
 #include "machine/juries/checks.h"
 #include "machine/juries/jury_reads.h"

@@ -12,7 +12,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/rules.h"
-#include "belief/reach.h"
+#include "belief/questions/reach.h"
 #include "codec/base64.h"
 #include "publish/promise.h"
 #include "publish/terms.h"

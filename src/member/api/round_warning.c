@@ -3,8 +3,8 @@
 #include <inttypes.h>
 
 #include "base/rules.h"
-#include "belief/backing.h"
-#include "belief/jury.h"
+#include "belief/juries/backing.h"
+#include "belief/juries/jury.h"
 
 static bool round_warns_of_few(const struct roster *roster, const struct terms *terms, struct refusal *ret_warning) {
     uint32_t heads = roster_heads(roster), least = quorum_minority(heads) + 1, wanted = terms->min_contributors;

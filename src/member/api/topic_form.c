@@ -9,7 +9,7 @@
 #include "api/form.h"
 #include "api/number.h"
 #include "base/decimal.h"
-#include "belief/series.h"
+#include "belief/juries/series.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 

@@ -12,7 +12,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "belief/huber.h"
-#include "belief/jury.h"
+#include "belief/juries/jury.h"
 #include "publish/terms.h"
 
 /* Whether all members at full weight would decide for some hypothesis by voting for it. */

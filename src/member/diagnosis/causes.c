@@ -7,7 +7,7 @@
 
 #include "api/render.h"
 #include "base/num.h"
-#include "belief/witnesses.h"
+#include "belief/lists/witnesses.h"
 #include "codec/rfc3339.h"
 #include "home/clock_guard.h"
 #include "sightings/own_allowlist.h"

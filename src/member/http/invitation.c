@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "api/render.h"
-#include "belief/witnesses.h"
+#include "belief/lists/witnesses.h"
 #include "home/token_file.h"
 #include "http/sources.h"
 #include "http/state.h"

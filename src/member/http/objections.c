@@ -7,7 +7,7 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "base/num.h"
-#include "belief/hearing.h"
+#include "belief/lists/hearing.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 #include "http/contents.h"

@@ -6,7 +6,7 @@
 
 #include "api/topic.h"
 #include "base/check.h"
-#include "belief/witnesses.h"
+#include "belief/lists/witnesses.h"
 #include "http/resource.h"
 
 /* Subjects and their reports; a few milliseconds. */

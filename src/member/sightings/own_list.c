@@ -2,8 +2,8 @@
 
 #include "base/num.h"
 #include "base/planted_bug.h"
-#include "belief/hearing.h"
 #include "belief/huber.h"
+#include "belief/lists/hearing.h"
 #include "index/list_changes.h"
 #include "subject/tree.h"
 #include "text/array.h"

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/prng.h"
 #include "base/rules.h"
-#include "belief/conformal_jury.h"
+#include "belief/juries/conformal_jury.h"
 #include "lab/group.h"
 #include "machine/juries/attendance.h"
 #include "machine/juries/jury_reads.h"

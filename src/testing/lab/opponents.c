@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "base/prng.h"
 #include "base/rules.h"
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 #include "lab/group.h"
 #include "machine/questions/opposition.h"
 #include "machine/questions/ownerless.h"

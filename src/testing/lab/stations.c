@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "base/prng.h"
-#include "belief/series.h"
+#include "belief/juries/series.h"
 #include "lab/group.h"
 #include "machine/topic_reads.h"
 #include "wire/juries/round.h"

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "belief/series.h"
+#include "belief/juries/series.h"
 #include "machine/topic_reads.h"
 #include "wire/juries/round.h"
 

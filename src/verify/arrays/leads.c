@@ -1,11 +1,11 @@
-/* belief/trimmed.h works out margins, ranges and prices for every table, which takes far longer than the lead itself. Many tables
+/* belief/questions/trimmed.h works out margins, ranges and prices for every table, which takes far longer than the lead itself. Many tables
  * of one shape share their prices and a sorting network, and need only the leader and its lead. Those are the same to the
  * quantum; tests/unit/arrays compares them. */
 #include "credimus/arrays.h"
 
 #include "base/num.h"
 #include "belief/question.h"
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 #include "conformal/rounding.h"
 #include "library/arguments.h"
 

@@ -1,8 +1,8 @@
-/* belief/trimmed.h trusts its callers, so a stranger's table is checked here first. It adds no rule of its own. */
+/* belief/questions/trimmed.h trusts its callers, so a stranger's table is checked here first. It adds no rule of its own. */
 #include "credimus/decide.h"
 
 #include "belief/question.h"
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 #include "library/arguments.h"
 #include "library/promised.h"
 

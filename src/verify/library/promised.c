@@ -1,8 +1,8 @@
 #include "library/promised.h"
 
-#include "belief/promise_totals.h"
-#include "belief/promise_words.h"
-#include "belief/trimmed.h"
+#include "belief/questions/promise_totals.h"
+#include "belief/questions/promise_words.h"
+#include "belief/questions/trimmed.h"
 
 _Static_assert(CREDIMUS_MEMBERS_MAX == MEMBERS_MAX, "all totals fit");
 _Static_assert(CREDIMUS_SENTENCE_SIZE >= PROMISE_SENTENCE_BYTES, "the sentence fits");

@@ -1,8 +1,8 @@
 /* Juries and series against brute force, and a fleet of sensors with gaps and liars. */
 #include "../crypto/seeded.h"
 #include "belief/huber.h"
-#include "belief/jury.h"
-#include "belief/series.h"
+#include "belief/juries/jury.h"
+#include "belief/juries/series.h"
 
 enum { ROUNDS_TEST_MEMBERS = 8, ROUNDS_TEST_QUORUM = 6, ROUNDS_TEST_TOLERANCE = 500 };
 

@@ -1,5 +1,5 @@
 /* A table and its lazy clone, against a plain array. */
-#include "belief/table.h"
+#include "belief/questions/table.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

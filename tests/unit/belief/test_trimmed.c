@@ -9,7 +9,7 @@
 #include "../seed.h"
 #include "base/prng.h"
 #include "belief/question.h"
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 #include "quorum/quorum.h"
 
 #define NAT QUANTA_PER_NAT

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "../seed.h"
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 #include "crypto/ed25519.h"
 #include "machine/questions/opposition.h"
 #include "machine/state.h"

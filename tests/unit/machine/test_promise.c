@@ -5,8 +5,8 @@
 
 #include <cmocka.h>
 
+#include "belief/questions/trimmed.h"
 #include "belief/state.h"
-#include "belief/trimmed.h"
 #include "crypto/ed25519.h"
 #include "machine/questions/entry_room.h"
 #include "machine/questions/forgetting.h"

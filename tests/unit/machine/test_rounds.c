@@ -1,7 +1,7 @@
 /* Rounds of juries and series: closing, secret ballots, sealing, forgetting and snapshots. With the argument "year", a
  * series runs for one. */
 #include "../crypto/seeded.h"
-#include "belief/series.h"
+#include "belief/juries/series.h"
 #include "machine/juries/round_reads.h"
 #include "machine/state.h"
 #include "stage.h"

@@ -3,8 +3,8 @@
  * that can bear on others are sorted; any other finds the nearest of them by bisection. */
 #include "import/weigh/merge.h"
 
-#include "belief/hearing.h"
 #include "belief/huber.h"
+#include "belief/lists/hearing.h"
 #include "publish/ranking.h"
 #include "text/array.h"
 #include "text/dictionary.h"

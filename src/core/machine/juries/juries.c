@@ -1,7 +1,7 @@
 #include "machine/juries/juries.h"
 
 #include "base/check.h"
-#include "belief/conformal_jury.h"
+#include "belief/juries/conformal_jury.h"
 #include "machine/juries/attendance.h"
 #include "machine/juries/docket_log.h"
 #include "machine/state.h"

@@ -3,9 +3,9 @@
 #include "machine/juries/rounds.h"
 
 #include "base/check.h"
-#include "belief/backing.h"
-#include "belief/jury.h"
-#include "belief/series.h"
+#include "belief/juries/backing.h"
+#include "belief/juries/jury.h"
+#include "belief/juries/series.h"
 #include "codec/cbor.h"
 #include "machine/juries/round_reads.h"
 #include "machine/state.h"

@@ -3,7 +3,7 @@
  * A round takes one report from each member, for good. It closes when all members with weight have reported, or one window
  * after enough have, so no early report can hurry it. Secret ballots then get another window to be opened. Then it is
  * sealed: its belief is final and goes into the log, and its row stays a while, without reports, to refuse late ones.
- * From RULES_ONE_VERDICT on, a minority is never enough (belief/backing.h), and the row leaves a tombstone.
+ * From RULES_ONE_VERDICT on, a minority is never enough (belief/juries/backing.h), and the row leaves a tombstone.
  *
  * Rounds go by the roster's own threshold. A raised one delays their certificates, but must not void them for good. */
 #ifndef MACHINE_ROUNDS_H

@@ -2,8 +2,8 @@
 
 #include "base/check.h"
 #include "base/rules.h"
-#include "belief/reach.h"
-#include "belief/trimmed.h"
+#include "belief/questions/reach.h"
+#include "belief/questions/trimmed.h"
 #include "codec/cbor.h"
 #include "machine/questions/entry_room.h"
 #include "machine/questions/opinions.h"

@@ -7,7 +7,7 @@
 #ifndef BELIEF_WITNESSES_H
 #define BELIEF_WITNESSES_H
 
-#include "belief/listing.h"
+#include "belief/lists/listing.h"
 #include "wire/record.h"
 
 #define WITNESSES_NOBODY MEMBERS_MAX

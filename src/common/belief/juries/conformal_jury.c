@@ -1,4 +1,4 @@
-#include "belief/conformal_jury.h"
+#include "belief/juries/conformal_jury.h"
 
 #include "base/check.h"
 #include "base/planted_bug.h"

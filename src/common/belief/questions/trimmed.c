@@ -1,4 +1,4 @@
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 
 #include "base/check.h"
 #include "base/heap.h"

@@ -8,8 +8,8 @@
 #ifndef BELIEF_HEARING_H
 #define BELIEF_HEARING_H
 
-#include "belief/budgets.h"
-#include "belief/witnesses.h"
+#include "belief/lists/budgets.h"
+#include "belief/lists/witnesses.h"
 #include "wire/topic.h"
 
 /* Covers count for a member until this many of its reports were looked at, so that no member makes a subject dear. */

@@ -1,7 +1,7 @@
-#include "belief/promise_words.h"
+#include "belief/questions/promise_words.h"
 
 #include "base/check.h"
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 
 static void promise_put_liars(struct writer *writer, uint32_t members) {
     uint32_t liars = members > 0 ? quorum_minority(members) : 0;

@@ -3,7 +3,7 @@
  * Invariant: a loaded question behaves exactly like the saved one, including refusals and charge. The order of
  * reports and entries is preserved because it breaks ties. The index layout is not, nor are the numbers of expiring
  * entries, which are saved in queue order. */
-#include "belief/save.h"
+#include "belief/questions/save.h"
 #include "base/check.h"
 
 OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 64 + sizeof(struct member_set));

@@ -2,7 +2,7 @@
 #ifndef BELIEF_SAVE_H
 #define BELIEF_SAVE_H
 
-#include "belief/panel.h"
+#include "belief/questions/panel.h"
 
 /* Excluding an open observation's extra fields and an item's values. */
 enum { OBSERVATION_BYTES = HASH_BYTES + 1, ITEM_BYTES = HASH_BYTES + 5 };

@@ -1,4 +1,4 @@
-#include "belief/backing.h"
+#include "belief/juries/backing.h"
 
 #include "base/check.h"
 #include "base/heap.h"

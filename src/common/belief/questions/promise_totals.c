@@ -1,7 +1,7 @@
-#include "belief/promise_totals.h"
+#include "belief/questions/promise_totals.h"
 
 #include "base/heap.h"
-#include "belief/trimmed.h"
+#include "belief/questions/trimmed.h"
 
 static bool promise_totals_less(const void *a, const void *b) {
     const struct ranked_total *x = a, *y = b;

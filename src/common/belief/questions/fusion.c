@@ -6,7 +6,7 @@
  * unbounded. */
 #include "belief/huber.h"
 #include "belief/margin.h"
-#include "belief/panel.h"
+#include "belief/questions/panel.h"
 
 #include "base/check.h"
 

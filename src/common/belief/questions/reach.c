@@ -1,4 +1,4 @@
-#include "belief/reach.h"
+#include "belief/questions/reach.h"
 
 #include "belief/huber.h"
 #include "belief/state.h"

@@ -2,7 +2,7 @@
  * real evidence could not have produced is rejected. */
 #include "base/check.h"
 #include "belief/huber.h"
-#include "belief/save.h"
+#include "belief/questions/save.h"
 
 struct load {
     struct question *question;

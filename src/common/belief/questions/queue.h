@@ -3,7 +3,7 @@
 #ifndef BELIEF_QUEUE_H
 #define BELIEF_QUEUE_H
 
-#include "belief/table.h"
+#include "belief/questions/table.h"
 
 /* The last field of every queueable entry. */
 struct wait {

@@ -1,4 +1,4 @@
-#include "belief/table.h"
+#include "belief/questions/table.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "belief/series.h"
+#include "belief/juries/series.h"
 
 #include "base/check.h"
 #include "belief/margin.h"

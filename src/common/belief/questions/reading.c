@@ -2,7 +2,7 @@
  *
  * The panel already bounds the location for each coalition size. That gives the intervals, and the margin: the fewest
  * members who could move the answer by more than the tolerance. */
-#include "belief/panel.h"
+#include "belief/questions/panel.h"
 
 static struct question_interval reading_coalition_interval(const struct question *question, uint32_t turned) {
     struct span span = panel_span(question, turned, 0);

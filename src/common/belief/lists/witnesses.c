@@ -1,4 +1,4 @@
-#include "belief/witnesses.h"
+#include "belief/lists/witnesses.h"
 
 #include "belief/huber.h"
 #include "quorum/quorum.h"

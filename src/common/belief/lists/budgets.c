@@ -1,4 +1,4 @@
-#include "belief/budgets.h"
+#include "belief/lists/budgets.h"
 
 #include "base/num.h"
 #include "wire/field.h"

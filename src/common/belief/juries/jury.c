@@ -1,4 +1,4 @@
-#include "belief/jury.h"
+#include "belief/juries/jury.h"
 
 #include "base/check.h"
 #include "belief/state.h"

@@ -1,4 +1,4 @@
-#include "belief/queue.h"
+#include "belief/questions/queue.h"
 
 #include "base/check.h"
 

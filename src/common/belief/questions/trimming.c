@@ -1,11 +1,11 @@
-/* Applies belief/trimmed.h to a question whose members come and go. It keeps its totals as a pool does.
+/* Applies belief/questions/trimmed.h to a question whose members come and go. It keeps its totals as a pool does.
  *
  * Invariant: n stays that of the time of asking, and only members who were there then, and still are, have a total. A newcomer
  * would otherwise be one more than the promise counts. */
 #include "base/planted_bug.h"
 #include "belief/huber.h"
+#include "belief/questions/trimmed.h"
 #include "belief/state.h"
-#include "belief/trimmed.h"
 
 _Static_assert((int)TRIMMED_WEIGHT_ONE == (int)HUBER_WEIGHT_ONE, "weights have one unit");
 

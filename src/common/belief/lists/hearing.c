@@ -1,4 +1,4 @@
-#include "belief/hearing.h"
+#include "belief/lists/hearing.h"
 
 #include "base/arena.h"
 

@@ -1,4 +1,4 @@
-#include "belief/listing.h"
+#include "belief/lists/listing.h"
 
 #include "base/check.h"
 #include "belief/state.h"

@@ -4,7 +4,7 @@
  * Invariants: an observation is open, sealed or void, and leaves `open` once; only open or kept ones hold reports; open
  * ones are listed in the order in which their windows end, which is the order in which they began, because all
  * windows are equally long and time never goes backwards. */
-#include "belief/panel.h"
+#include "belief/questions/panel.h"
 
 #include <string.h>
 
