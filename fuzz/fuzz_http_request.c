@@ -5,9 +5,9 @@
 #include "api/events.h"
 #include "api/form.h"
 #include "fuzz_wire.h"
-#include "http/arguments.h"
-#include "http/resource.h"
-#include "http/state.h"
+#include "http/server/arguments.h"
+#include "http/server/resource.h"
+#include "http/server/state.h"
 
 static void check_cursor(const char *text) {
     struct cursor cursor;

@@ -9,7 +9,7 @@
 #include "cmd/lists/inquiry.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
-#include "http/lookup.h"
+#include "http/lists/lookup.h"
 #include "text/text.h"
 
 /* One request's share of the input, so that a member holds only a small answer at a time. */

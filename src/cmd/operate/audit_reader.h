@@ -1,11 +1,11 @@
-/* Reads a member's audit log (http/audit.h), whether or not it runs. */
+/* Reads a member's audit log (http/server/audit.h), whether or not it runs. */
 #ifndef CMD_AUDIT_READER_H
 #define CMD_AUDIT_READER_H
 
 #include <jansson.h>
 
 #include "home/config.h"
-#include "http/audit.h"
+#include "http/server/audit.h"
 
 /* `line` is borrowed. False ends the reading. */
 typedef bool audit_visit(void *context, json_t *line, uint64_t time_us);

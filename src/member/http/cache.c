@@ -3,7 +3,7 @@
  *
  * Invariant: a cached answer equals a fresh one, except for notes on what this member has submitted since the last
  * height. */
-#include "http/state.h"
+#include "http/server/state.h"
 
 static struct cached *cache_slot_of(struct http *http, const struct question_id *id) {
     uint64_t number;

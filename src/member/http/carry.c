@@ -3,7 +3,7 @@
  *
  * Invariant: a write is never acknowledged on the strength of a batch that only took its promised position. */
 #include "base/num.h"
-#include "http/state.h"
+#include "http/server/state.h"
 
 static void carry_cast_off(struct submission *s) {
     s->is_adrift = true;

@@ -5,7 +5,7 @@
 
 #include "api/render.h"
 #include "base/num.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 #include "subject/subject.h"
 #include "wire/certificate.h"
 

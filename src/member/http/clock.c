@@ -2,8 +2,8 @@
 
 #include <inttypes.h>
 
-#include "http/hosts.h"
-#include "http/state.h"
+#include "http/lists/hosts.h"
+#include "http/server/state.h"
 
 void http_clock_moved(struct http *http, const struct clock_move *move) {
     fleet_redate(&http->hosts.fleet, move);

@@ -5,7 +5,7 @@
 #include <inttypes.h>
 
 #include "crypto/sha256.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 #include "index/mentions.h"
 
 /* A member can bury a report among others on the subject, so these bound the search for one. */

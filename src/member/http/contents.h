@@ -4,7 +4,7 @@
 #define HTTP_CONTENTS_H
 
 #include "api/cursor.h"
-#include "http/router.h"
+#include "http/server/router.h"
 #include "replica/replica.h"
 #include "wire/frame.h"
 

@@ -8,8 +8,8 @@
 #include "diagnosis/health_dissent.h"
 #include "diagnosis/health_group.h"
 #include "health/member_health.h"
-#include "http/resource.h"
-#include "http/state.h"
+#include "http/server/resource.h"
+#include "http/server/state.h"
 
 /* The list. */
 

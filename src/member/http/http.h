@@ -6,7 +6,7 @@
  *
  * Invariants: a submission is answered only when it has reached its `ack`, and is at least durable in this member's
  * lane. Every request gets a status code; a refused one gets problem details (RFC 9457) and changes nothing. Memory
- * and time are bounded for each role and caller (http/shares.h).
+ * and time are bounded for each role and caller (http/server/shares.h).
  *
  * routes.c lists the routes, and web/openapi.yaml describes them in full. Nothing
  * that is answered, counted or logged tells a canary from an ordinary question before it is revealed.
@@ -15,7 +15,7 @@
  * is new or such a repetition.
  *
  * Each route names the role that it needs (home/tokens.h), shown by "Authorization: Bearer TOKEN". Local users may read
- * without one (http/origin.h). */
+ * without one (http/server/origin.h). */
 #ifndef HTTP_HTTP_H
 #define HTTP_HTTP_H
 
@@ -29,7 +29,7 @@
 #include "base/status.h"
 #include "diagnosis/upkeep.h"
 #include "home/tokens.h"
-#include "http/https.h"
+#include "http/server/https.h"
 #include "index/index.h"
 #include "index/list_changes.h"
 #include "replica/replica.h"

@@ -5,8 +5,8 @@
 #include "api/render.h"
 #include "belief/lists/witnesses.h"
 #include "home/token_file.h"
-#include "http/sources.h"
-#include "http/state.h"
+#include "http/lists/sources.h"
+#include "http/server/state.h"
 
 static void invitation_put_witnesses(struct text *text, const struct machine *machine) {
     struct machine_topic topic;

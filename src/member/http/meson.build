@@ -14,15 +14,17 @@ page_files = custom_target('page_files', input: page_sources, output: 'page_file
 
 http_needs = [index_dep, sightings_dep, desk_dep, diagnosis_dep, libuv, microhttpd, gnutls]
 http_lib = static_library('http', page_files,
-  'access.c', 'submitting.c', 'answer.c', 'arguments.c', 'joining.c', 'cache.c', 'carry.c', 'best.c', 'certificates.c', 'guard.c', 'head.c',
-  'health_list.c', 'history.c', 'metrics.c', 'origin.c', 'page.c', 'passes.c', 'problems.c', 'proofs.c', 'proposals.c',
-  'questions.c', 'reads.c', 'ready.c', 'receipts.c', 'report_proofs.c', 'resource.c', 'router.c', 'routes.c',
-  'clock.c', 'contents.c', 'handshake.c', 'https.c', 'own_reports.c', 'dockets.c', 'verdicts.c',
-  'late_asks.c', 'late_boxes.c', 'spot_checks.c',
-  'allowed.c', 'api_tls.c', 'applied.c',
-  'audit.c', 'caller.c', 'enrolment.c', 'invitation.c', 'hosts.c', 'host_records.c', 'own_lists.c', 'sources.c', 'entries.c',
-  'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
-  'bans.c', 'portions.c', 'shares.c', 'read_ahead.c', 'waiting.c', 'write_answers.c', 'writes.c', 'write_admission.c',
-  'deltas.c', 'followers.c', 'list_file.c', 'rounds.c', 'stances.c', 'objections.c', 'unblocks.c', 'witnesses.c',
+  'cache.c', 'carry.c', 'certificates.c', 'clock.c', 'contents.c', 'health_list.c', 'invitation.c', 'metrics.c', 'page.c', 'passes.c',
+  'proofs.c', 'proposals.c', 'questions.c', 'read_ahead.c', 'reads.c', 'receipts.c', 'routes.c', 'snapshots.c', 'status.c', 'stream.c',
+  'submitting.c', 'topics.c', 'verdicts.c', 'write_admission.c', 'write_answers.c', 'writes.c',
+  'juries/dockets.c', 'juries/late_boxes.c', 'juries/rounds.c', 'juries/spot_checks.c',
+  'lists/allowed.c', 'lists/applied.c', 'lists/bans.c', 'lists/best.c', 'lists/deltas.c', 'lists/enrolment.c', 'lists/entries.c',
+  'lists/followers.c', 'lists/host_records.c', 'lists/hosts.c', 'lists/list_file.c', 'lists/lookup.c', 'lists/objections.c',
+  'lists/own_lists.c', 'lists/own_reports.c', 'lists/sources.c', 'lists/stances.c', 'lists/taxii.c', 'lists/taxii_head.c',
+  'lists/unblocks.c', 'lists/witnesses.c',
+  'questions/history.c', 'questions/joining.c', 'questions/late_asks.c', 'questions/report_proofs.c',
+  'server/access.c', 'server/answer.c', 'server/api_tls.c', 'server/arguments.c', 'server/audit.c', 'server/caller.c', 'server/guard.c',
+  'server/handshake.c', 'server/head.c', 'server/https.c', 'server/origin.c', 'server/portions.c', 'server/problems.c', 'server/ready.c',
+  'server/resource.c', 'server/router.c', 'server/server.c', 'server/shares.c', 'server/situation.c', 'server/waiting.c',
   include_directories: wing_includes, dependencies: http_needs, c_args: version_argument, override_options: seldom_run)
 http_dep = declare_dependency(link_with: http_lib, include_directories: wing_includes, dependencies: http_needs)

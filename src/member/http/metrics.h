@@ -4,10 +4,10 @@
 #define HTTP_METRICS_H
 
 #include "api/prometheus.h"
-#include "http/deltas.h"
 #include "http/http.h"
-#include "http/lists.h"
-#include "http/shares.h"
+#include "http/lists/deltas.h"
+#include "http/lists/lists.h"
+#include "http/server/shares.h"
 #include "replica/replica.h"
 #include "text/text.h"
 

@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "codec/rfc3339.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 
 static const char policy[] =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "http/metrics.h"
-#include "http/state.h"
+#include "http/server/state.h"
 
 void passes_count(struct http *http, enum periodic_job job) {
     if (http != NULL) http->passes[job]++;

@@ -5,7 +5,7 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "codec/base64.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 #include "wire/proof.h"
 
 static void put_base64(struct text *text, struct slice bytes) {

@@ -5,7 +5,7 @@
 #include "api/proposal.h"
 #include "api/render.h"
 #include "base/region.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 
 /* A member that can't hold the state stops, so it never votes for one. */
 static enum status proposals_check_budget(const struct machine *machine, uint64_t budget,

@@ -3,7 +3,7 @@
 
 #include "api/render.h"
 #include "base/check.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 #include "index/timeline.h"
 #include "machine/juries/jury_reads.h"
 #include "text/scan.h"

@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 #include "crypto/sha256_many.h"
-#include "http/state.h"
+#include "http/server/state.h"
 
 void read_ahead_init(struct read_ahead *ahead, const struct http *http, const struct form_list *list,
                      const struct draft *blank) {

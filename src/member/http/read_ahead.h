@@ -4,7 +4,7 @@
 #define HTTP_READ_AHEAD_H
 
 #include "api/form.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 
 struct read_ahead {
     const struct http *http;

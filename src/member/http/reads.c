@@ -8,7 +8,7 @@
 #include "http/health_list.h"
 #include "http/metrics.h"
 #include "http/passes.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 
 /* A member that forgot what it signed is ready only once it takes part again, so that members can be replaced one by
  * one. Under rules 1 that may never happen. */

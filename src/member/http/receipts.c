@@ -1,7 +1,7 @@
 /* Parses requests for receipts, which the backend then builds. */
 #include "http/receipts.h"
 
-#include "http/resource.h"
+#include "http/server/resource.h"
 
 /* RFC 9052, section 2: a tagged object says by itself that it is a COSE_Sign1. */
 static const char receipt_type[] = "application/cose; cose-type=\"cose-sign1\"";

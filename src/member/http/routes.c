@@ -1,10 +1,10 @@
-/* The table of routes (http/router.h). A test compares it with web/openapi.yaml. */
-#include "http/allowed.h"
-#include "http/arguments.h"
+/* The table of routes (http/server/router.h). A test compares it with web/openapi.yaml. */
 #include "http/clock.h"
 #include "http/contents.h"
 #include "http/health_list.h"
-#include "http/resource.h"
+#include "http/lists/allowed.h"
+#include "http/server/arguments.h"
+#include "http/server/resource.h"
 
 /* clang-format off */
 #define ROUTE_ACK(fallback) {"ack", &argument_ack, fallback}

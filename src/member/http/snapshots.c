@@ -3,7 +3,7 @@
 
 #include <inttypes.h>
 
-#include "http/resource.h"
+#include "http/server/resource.h"
 
 static enum status snapshots_read_parts(struct slice key, struct snapshots_wanted *ret_wanted) {
     const uint8_t *slash = memchr(key.data, '/', key.bytes);

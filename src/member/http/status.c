@@ -6,8 +6,8 @@
 #include "api/proposal.h"
 #include "api/render.h"
 #include "api/room.h"
-#include "http/resource.h"
-#include "http/state.h"
+#include "http/server/resource.h"
+#include "http/server/state.h"
 #include "verifier/support.h"
 
 static const char *status_bool(bool value) { return value ? "true" : "false"; }

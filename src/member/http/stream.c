@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "http/state.h"
+#include "http/server/state.h"
 
 /* A comment this often stops proxies from closing the connection. */
 enum { HEARTBEAT_MS = 15000 };

@@ -3,7 +3,7 @@
 
 #include "api/topic.h"
 #include "base/num.h"
-#include "http/resource.h"
+#include "http/server/resource.h"
 
 bool topics_find_named(struct request *request, struct machine_topic *ret_topic) {
     struct slice name = slice_of_text(request->topic);

@@ -10,8 +10,8 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "codec/rfc3339.h"
-#include "http/arguments.h"
-#include "http/resource.h"
+#include "http/server/arguments.h"
+#include "http/server/resource.h"
 
 /* Leaves in one portion, a millisecond or two, and in one answer. */
 enum { VERDICTS_PORTION = 256, VERDICTS_LEAVES_MAX = 32 * VERDICTS_PORTION };

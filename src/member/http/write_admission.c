@@ -2,9 +2,9 @@
  * for room. So each route says how bad the disk may be, and what takes something back is admitted for longest. */
 #include "api/finding.h"
 #include "home/reserve.h"
-#include "http/arguments.h"
 #include "http/clock.h"
-#include "http/state.h"
+#include "http/server/arguments.h"
+#include "http/server/state.h"
 
 static const char writes_no_room[] = "the member's disk is full, or nearly so; its owner has to free some space";
 

@@ -7,8 +7,8 @@
 
 #include "api/late.h"
 #include "api/room.h"
-#include "http/joining.h"
-#include "http/state.h"
+#include "http/questions/joining.h"
+#include "http/server/state.h"
 
 static const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";
 

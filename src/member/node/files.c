@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 
 #include "crypto/sha256.h"
-#include "http/api_tls.h"
+#include "http/server/api_tls.h"
 #include "node/state.h"
 #include "recovery/directory_check.h"
 

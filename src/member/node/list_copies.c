@@ -52,7 +52,7 @@ static enum status list_copies_make(const struct machine *machine, const struct 
     return STATUS_OK;
 }
 
-/* Downloads keep an outdated copy at their callers' cost (http/shares.h), so that they take no room here. `renewed` is the topic
+/* Downloads keep an outdated copy at their callers' cost (http/server/shares.h), so that they take no room here. `renewed` is the topic
  * that gets a new one, or NULL. */
 static void list_copies_drop(struct list_copies *copies, const struct hash *renewed) {
     uint64_t now_us = list_copies_now_us();

@@ -1,7 +1,7 @@
 /* The life of a running member: start, turns, stop (node/node.h). */
 #include "node/node.h"
 #include "home/successors_file.h"
-#include "http/api_tls.h"
+#include "http/server/api_tls.h"
 
 #include <inttypes.h>
 #include <signal.h>

@@ -10,7 +10,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "home/keys.h"
-#include "http/api_tls.h"
+#include "http/server/api_tls.h"
 #include "node/state.h"
 
 static bool has_changed(const struct node_config *old, const struct node_config *fresh, enum config_key key) {

@@ -12,7 +12,7 @@
 #include "home/member_files.h"
 #include "home/owner.h"
 #include "home/token_file.h"
-#include "http/api_tls.h"
+#include "http/server/api_tls.h"
 #include "recovery/backup_note.h"
 #include "recovery/ownership.h"
 #include "sightings/allow_book.h"

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "cmd/confined/forwarded.h"
-#include "http/router.h"
+#include "http/server/router.h"
 
 /* With "x" for each key. */
 static void forwarded_test_spell(const char *pattern, char *ret_path) {

@@ -1,5 +1,5 @@
 /* The audit log on a clock of the test's own: its lines, its rates and its size. */
-#include "http/audit.h"
+#include "http/server/audit.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

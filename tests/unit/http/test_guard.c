@@ -1,5 +1,5 @@
 /* Connections that wait too long, and addresses that ask too often; over socket pairs and a clock of the test's own. */
-#include "http/guard.h"
+#include "http/server/guard.h"
 
 #include <netinet/in.h>
 #include <setjmp.h>

@@ -1,6 +1,6 @@
 /* The table of routes beside web/openapi.yaml, both ways: paths, methods, arguments. The file is read by its lines, as it
  * is written: paths at two spaces, methods at four, a parameter's name before its place. */
-#include "http/router.h"
+#include "http/server/router.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "http/taxii.h"
+#include "http/lists/taxii.h"
 
 enum { OPERATIONS_MAX = 128, ARGUMENTS_MAX = ROUTE_ARGUMENTS_MAX, LINE_BYTES = 1024 };
 

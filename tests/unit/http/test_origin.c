@@ -1,5 +1,5 @@
 /* Whose processes count as people, and whether the kernel says whose a connection is. */
-#include "http/origin.h"
+#include "http/server/origin.h"
 
 #include <netinet/in.h>
 #include <setjmp.h>

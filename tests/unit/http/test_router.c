@@ -1,5 +1,5 @@
 /* Routes, and the codes of refusals. */
-#include "http/router.h"
+#include "http/server/router.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

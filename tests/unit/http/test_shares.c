@@ -1,5 +1,5 @@
-/* Tests of http/shares.h. */
-#include "http/shares.h"
+/* Tests of http/server/shares.h. */
+#include "http/server/shares.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "fixture.h"
-#include "http/state.h"
+#include "http/server/state.h"
 
 enum { ID_TEXT_BYTES = 2 * QUESTION_ID_BYTES + 1 };
 /* Of each kind. */

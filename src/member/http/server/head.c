@@ -1,0 +1,150 @@
+/* The head of a request: framing, route, caller and arguments, all checked before a byte of the body is kept. */
+#include <strings.h>
+
+#include "base/check.h"
+#include "base/decimal.h"
+#include "http/server/resource.h"
+
+const char *head_value(const struct request *request, const char *name) {
+    return MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
+}
+
+/* The body that is announced. */
+
+struct head_framing {
+    const char *length;
+    unsigned encodings;
+    bool is_ambiguous;
+};
+
+static enum MHD_Result head_note_framing(void *context, enum MHD_ValueKind kind, const char *name,
+                                         const char *value) {
+    struct head_framing *framing = context;
+    (void)kind;
+    if (strcasecmp(name, MHD_HTTP_HEADER_CONTENT_LENGTH) == 0) {
+        framing->is_ambiguous |= framing->length != NULL && strcmp(framing->length, value) != 0;
+        framing->length = value;
+    } else if (strcasecmp(name, MHD_HTTP_HEADER_TRANSFER_ENCODING) == 0) {
+        framing->is_ambiguous |= framing->encodings++ > 0 || strcasecmp(value, "chunked") != 0;
+    }
+    return MHD_YES;
+}
+
+/* If a proxy could see the body end elsewhere, nothing more on this connection can be trusted (RFC 9112, 6.1, 6.3). */
+static enum status head_check_framing(struct request *request, const char *version, struct refusal *ret_refusal) {
+    struct head_framing framing = {0};
+    (void)MHD_get_connection_values(request->connection, MHD_HEADER_KIND, head_note_framing, &framing);
+    bool may_be_chunked = framing.length == NULL && strcmp(version, MHD_HTTP_VERSION_1_0) != 0;
+    if (!framing.is_ambiguous && (framing.encodings == 0 || may_be_chunked)) return STATUS_OK;
+    request->ends_connection = true;
+    answer_header(request, MHD_HTTP_HEADER_CONNECTION, "close");
+    return refusal_say(
+        ret_refusal, STATUS_BAD_FORMAT,
+        "the length of the body is ambiguous: send either one Content-Length or Transfer-Encoding: chunked");
+}
+
+static enum status head_check_length(const struct request *request, struct refusal *ret_refusal) {
+    const char *text = head_value(request, MHD_HTTP_HEADER_CONTENT_LENGTH);
+    size_t most = http_body_bytes_max(request->http);
+    int64_t length;
+    if (text == NULL) return STATUS_OK;
+    if (decimal_parse(slice_of_text(text), 0, &length) == STATUS_OK && length >= 0 && (uint64_t)length <= most)
+        return STATUS_OK;
+    return refusal_say(ret_refusal, STATUS_TOO_LARGE, "a body has at most %zu bytes", most);
+}
+
+static bool head_is_type(const char *type, const char *wanted) {
+    size_t bytes = strlen(wanted);
+    return type != NULL && strncasecmp(type, wanted, bytes) == 0 &&
+           (type[bytes] == '\0' || strchr("; \t", type[bytes]) != NULL);
+}
+
+static bool head_is_json_lines(const char *type) {
+    static const char *const types[] = {"application/x-ndjson", "application/jsonl", "application/x-jsonlines",
+                                        "application/jsonlines"};
+    for (size_t i = 0; i < sizeof types / sizeof types[0]; i++)
+        if (head_is_type(type, types[i])) return true;
+    return false;
+}
+
+/* Arguments. */
+
+struct head_query {
+    struct request *request;
+    struct refusal *refusal;
+    enum status status;
+    bool is_given[ROUTE_ARGUMENTS_MAX];
+};
+
+static enum status head_read_argument(struct head_query *query, const char *name, const char *value) {
+    const struct route_argument *argument = router_argument(query->request->route, name);
+    if (argument == NULL)
+        return refusal_say(query->refusal, STATUS_BAD_VALUE, "%.40s: there is no such argument", name);
+    bool *is_given = &query->is_given[argument - query->request->route->arguments];
+    if (*is_given && query->request->is_taxii)
+        return refusal_say(query->refusal, STATUS_BAD_VALUE, "%s: given twice", name);
+    *is_given = true;
+    enum status status = argument->kind->read(query->request, value);
+    if (status == STATUS_OK) return STATUS_OK;
+    return refusal_say(query->refusal, status, "%s: expected %s", name, argument->kind->expected);
+}
+
+static enum MHD_Result head_on_argument(void *context, enum MHD_ValueKind kind, const char *name, const char *value) {
+    struct head_query *query = context;
+    (void)kind;
+    query->status = head_read_argument(query, name, value != NULL ? value : "");
+    return query->status == STATUS_OK ? MHD_YES : MHD_NO;
+}
+
+static enum status head_read_query(struct request *request, struct refusal *ret_refusal) {
+    struct head_query query = {.request = request, .refusal = ret_refusal};
+    for (const struct route_argument *argument = request->route->arguments; argument->name != NULL; argument++)
+        if (argument->fallback != NULL) MUST(argument->kind->read(request, argument->fallback));
+    (void)MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, head_on_argument, &query);
+    return query.status;
+}
+
+/* The route. */
+
+static enum status head_refuse_method(struct request *request, const char *path, struct refusal *ret_refusal) {
+    char methods[ROUTER_METHODS_BYTES];
+    router_methods(path, methods);
+    answer_header(request, MHD_HTTP_HEADER_ALLOW, methods);
+    (void)refusal_say(ret_refusal, STATUS_USAGE, "wrong method: this path only takes %s", methods);
+    ret_refusal->code = MHD_HTTP_METHOD_NOT_ALLOWED;
+    return STATUS_USAGE;
+}
+
+static enum status head_route(struct request *request, const char *method, const char *path,
+                              struct refusal *ret_refusal) {
+    struct route_match match;
+    enum status found = router_find(method, path, &match);
+    if (found != STATUS_OK || !match.route->is_probe) TRY(access_check_rate(request, ret_refusal));
+    if (request->is_taxii) TRY(taxii_check_accept(request, ret_refusal));
+    if (found == STATUS_NOT_FOUND) return refusal_say(ret_refusal, found, "there is no such path");
+    if (found != STATUS_OK) return head_refuse_method(request, path, ret_refusal);
+    request->route = match.route;
+    TRY(access_check(request, ret_refusal));
+    TRY(head_check_length(request, ret_refusal));
+    for (int i = 0; i < ROUTE_KEYS_MAX && match.route->keys[i] != NULL; i++)
+        TRY(match.route->keys[i](request, match.keys[i], ret_refusal));
+    const char *type = head_value(request, MHD_HTTP_HEADER_CONTENT_TYPE);
+    request->is_lines = head_is_json_lines(type);
+    request->is_binary = head_is_type(type, "application/cbor-seq");
+    TRY(head_read_query(request, ret_refusal));
+    bool is_by_topic =
+        match.route->role == ROLE_LIST || match.route->role == ROLE_OWN || match.route->role == ROLE_REPORT;
+    return is_by_topic ? access_check_again(request, ret_refusal) : STATUS_OK;
+}
+
+void head_read(struct request *request, const char *method, const char *path, const char *version) {
+    struct refusal refusal;
+    request->method = method;
+    request->path = path;
+    refusal_put_instance(path, request->instance);
+    request->is_taxii = taxii_owns(path);
+    enum status status = head_check_framing(request, version, &refusal);
+    if (status == STATUS_OK && taxii_refuse_version_1(request)) return;
+    if (status == STATUS_OK) status = head_route(request, method, path, &refusal);
+    if (status != STATUS_OK) answer_refusal(request, &refusal);
+}
