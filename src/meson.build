@@ -3,7 +3,7 @@
 wings = {
   'common': {'sees': [], 'rooms': ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'text', 'home', 'confine',
     'conformal', 'subject', 'client', 'publish', 'health']},
-  'verify': {'sees': ['common'], 'rooms': ['verifier', 'arrays', 'library']},
+  'verify': {'sees': ['common'], 'rooms': ['verifier', 'arrays', 'figures', 'library']},
   'core': {'sees': ['common', 'verify'], 'rooms': ['lane', 'agreement', 'calibration', 'standing', 'partition',
     'machine', 'replica']},
   'collector': {'sees': ['common', 'verify'], 'rooms': ['fit', 'reader', 'import']},
@@ -13,7 +13,7 @@ wings = {
     'ledger', 'transport', 'http', 'abci', 'recovery', 'node']},
   'testing': {'sees': ['common', 'verify', 'core', 'host', 'member'], 'rooms': ['oracle', 'sim', 'lab']},
 }
-library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'conformal', 'verifier', 'arrays', 'library']
+library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'conformal', 'verifier', 'arrays', 'figures', 'library']
 
 rooms = []
 foreach wing, plan : wings

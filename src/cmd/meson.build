@@ -86,7 +86,7 @@ model_files = custom_target('model_files', output: 'model_files.c', input: model
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
 cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, recovery_dep, node_dep, sim_dep, lab_dep, jansson, curl, libuv,
-  transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, sqlite, libcrypto]
+  transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, figures_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, checker_files, model_files, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument, override_options: file_by_file + seldom_run)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

@@ -1,5 +1,5 @@
 # The part of libcredimus that takes floating point. The room `library` links both parts, so whoever uses this adds library_dep.
 arrays_sources = files('ballots.c', 'draw.c', 'group_repeat.c', 'group_table.c', 'leads.c', 'quanta.c', 'sample_cells.c', 'weights.c',
-  'figures.c', 'figures_html.c', 'figures_json.c', 'figures_limits.c', 'figures_warnings.c', 'outlook.c', 'prose.c')
+  'outlook.c')
 arrays_lib = static_library('arrays', arrays_sources, include_directories: wing_includes, dependencies: [conformal_dep, verifier_dep])
 arrays_dep = declare_dependency(link_with: arrays_lib, include_directories: wing_includes, dependencies: [conformal_dep, verifier_dep])

@@ -9,7 +9,8 @@ library_dep = declare_dependency(link_with: library_lib, include_directories: wi
 
 library_map = meson.current_source_dir() / 'credimus.map'
 libcredimus_recipe = {
-  'objects': [library_lib.extract_all_objects(recursive: false), arrays_lib.extract_all_objects(recursive: false)],
+  'objects': [library_lib.extract_all_objects(recursive: false), arrays_lib.extract_all_objects(recursive: false),
+    figures_lib.extract_all_objects(recursive: false)],
   'sources': files('check.c'),
   'dependencies': [verifier_dep, conformal_dep],
   'link_args': ['-Wl,--version-script=' + library_map, '-Wl,--exclude-libs,ALL'],
@@ -23,7 +24,7 @@ libcredimus = shared_library('credimus', kwargs: libcredimus_recipe, version: me
 
 # One object with everything that the public functions reach and nothing else, its inner names made local: an archive can't
 # hide them in another way.
-libcredimus_whole = static_library('credimus_whole', library_sources, arrays_sources, 'check.c', c_args: version_argument,
+libcredimus_whole = static_library('credimus_whole', library_sources, arrays_sources, figures_sources, 'check.c', c_args: version_argument,
   include_directories: wing_includes,
   dependencies: [verifier_dep, belief_dep])
 libcredimus_static = custom_target('libcredimus.a',

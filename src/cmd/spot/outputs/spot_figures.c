@@ -1,4 +1,4 @@
-/* Hands the table to the library's figures (arrays/figures.h), with the names and the date that only the command knows. */
+/* Hands the table to the library's figures (figures/figures.h), with the names and the date that only the command knows. */
 #include <stdlib.h>
 
 #include "base/check.h"

@@ -2,8 +2,8 @@
 #ifndef CMD_SPOT_OUTPUTS_H
 #define CMD_SPOT_OUTPUTS_H
 
-#include "arrays/figures.h"
 #include "cmd/spot/table/spot_table.h"
+#include "figures/figures.h"
 
 enum { SPOT_NAME_BYTES = 256 };
 

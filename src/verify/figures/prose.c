@@ -1,4 +1,4 @@
-#include "arrays/prose.h"
+#include "figures/prose.h"
 
 #include <math.h>
 #include <stdarg.h>

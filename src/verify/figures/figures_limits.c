@@ -1,7 +1,7 @@
-/* Limits for a spot check's table as it now is, with all reviews (arrays/figures.h). The sample's second half has set the threshold, so it
+/* Limits for a spot check's table as it now is, with all reviews (figures/figures.h). The sample's second half has set the threshold, so it
  * has about the same number of wrong verdicts in every draw, and an estimate from it would fall as the table gets worse. The first half has
  * set the weights, and flatters them. So all that is said here of wrong labels follows from the report's one limit on their number. */
-#include "arrays/figures.h"
+#include "figures/figures.h"
 
 static uint32_t figures_fewer(uint32_t a, uint32_t b) { return a < b ? a : b; }
 

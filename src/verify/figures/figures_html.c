@@ -1,8 +1,8 @@
-/* A spot check's figures (arrays/figures.h) for somebody who has never heard of one: one file, with no script and nothing to fetch.
+/* A spot check's figures (figures/figures.h) for somebody who has never heard of one: one file, with no script and nothing to fetch.
  * All styles are bound to its one element, so that a notebook can show that among its own. */
 #include <math.h>
 
-#include "arrays/figures.h"
+#include "figures/figures.h"
 
 enum { HTML_NOTES_MAX = 100, HTML_ROW_BYTES_MAX = 700, HTML_STEPS = 1000 };
 _Static_assert((MEMBERS_MAX + 2 * HYPOTHESES_MAX + HTML_NOTES_MAX + 32) *

@@ -1,4 +1,4 @@
-#include "arrays/figures.h"
+#include "figures/figures.h"
 
 #include "arrays/draw.h"
 #include "conformal/urn.h"

@@ -1,5 +1,5 @@
-/* A table can keep its bound and still mislead. These are the findings that nobody should have to look for (arrays/figures.h). */
-#include "arrays/figures.h"
+/* A table can keep its bound and still mislead. These are the findings that nobody should have to look for (figures/figures.h). */
+#include "figures/figures.h"
 
 enum { FIGURES_NAMED_MAX = 3, FIGURES_FLAWLESS_MIN = 100 };
 

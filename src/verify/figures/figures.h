@@ -1,11 +1,11 @@
 /* One bound on all cases can hide a class that is never found, or verdicts that are often wrong. A spot check's **figures** show that.
  * They are computed only here, for the terminal, --json, the HTML report and Python. No verdict depends on them. */
-#ifndef ARRAYS_FIGURES_H
-#define ARRAYS_FIGURES_H
+#ifndef FIGURES_FIGURES_H
+#define FIGURES_FIGURES_H
 
-#include "arrays/prose.h"
 #include "conformal/spot_check.h"
 #include "credimus/spot_report.h"
+#include "figures/prose.h"
 
 enum { FIGURES_CONFIDENCE = 95, FIGURES_POINTS_MAX = 32 };
 

@@ -1,5 +1,5 @@
-/* A spot check's figures (arrays/figures.h) for programs. credimus-spot-check(1) lists the fields. */
-#include "arrays/figures.h"
+/* A spot check's figures (figures/figures.h) for programs. credimus-spot-check(1) lists the fields. */
+#include "figures/figures.h"
 
 #define FIGURES_JSON_STEPS 1e6
 

@@ -1,7 +1,7 @@
 /* A report mixes our sentences with names that strangers chose, and the library has neither a heap nor printf. **Prose** is written
  * from a format in which every %s is escaped, so no name can become markup. */
-#ifndef ARRAYS_PROSE_H
-#define ARRAYS_PROSE_H
+#ifndef FIGURES_PROSE_H
+#define FIGURES_PROSE_H
 
 #include "base/bytes.h"
 
