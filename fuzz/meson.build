@@ -72,6 +72,7 @@ fuzz_targets = {
   'fuzz_ticket': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_token_file': {'sources': [], 'dependencies': [home_dep]},
   'fuzz_tokens': {'sources': [], 'dependencies': [reader_dep, jansson]},
+  'fuzz_typed': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_vote': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_wal': {'sources': [], 'dependencies': [ledger_dep]},
 }
