@@ -60,7 +60,7 @@ cmd_library_sources = files(
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_odds.c', 'fit/fit_odds_view.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Decide a batch of cases by a checked sample.
   'spot/spot_check.c', 'spot/spot_options.c', 'spot/spot_session.c',
-  'spot/parent/spot_image.c', 'spot/parent/spot_parent.c', 'spot/parent/spot_server.c',
+  'spot/parent/spot_backup.c', 'spot/parent/spot_image.c', 'spot/parent/spot_parent.c', 'spot/parent/spot_server.c',
   'spot/votes/spot_votes.c',
   'spot/draw/spot_draw.c', 'spot/draw/spot_earlier.c', 'spot/draw/spot_sheet.c',
   'spot/answers/spot_answers.c', 'spot/answers/spot_lacking.c',

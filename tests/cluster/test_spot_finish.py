@@ -1,6 +1,7 @@
 """credimus spot-check, from the advised sample to a finished table and its report."""
 
 import json
+import os
 import sys
 import unittest
 
@@ -183,6 +184,33 @@ class Finishing(Batch):
                     self.assertIn("typed in", self.call(f"{other} out.csv", 1))
         for more in "", "--one-in 5", "--one-in 40", "--confidence 60", "--reviewed truth.csv", "":
             self.call(f"{line} {more} -o plain.csv")
+
+    def test_an_edit_that_does_not_show_in_the_rows_is_kept_in_a_copy(self) -> None:
+        self.lay_out(4, list(self.truth), skill=0.5)
+        line, table = "--draw 100 --answers truth.csv --one-in 5 -o out.csv --seed", self.folder / "out.csv"
+        self.call(f"{line} 1")
+        spare = next(it[0] for it in self.read("out.csv") if it[1] == "decided")
+        for number, (status, more, encoding) in enumerate(
+            [("decided", "2", "utf-8"), ("decided", "2", "utf-16"), ("reviewed", "1 --reviewed one.csv", "utf-8")], 1
+        ):
+            self.write("one.csv", sheet := [["id", "truth"], [spare, "cat"]])
+            table.unlink()
+            self.call(f"{line} 1 --reviewed one.csv")
+            rows = self.read("out.csv")
+            row = next(it for it in rows if it[1] == status)
+            row[2] = PETS[PETS.index(row[2]) - 1]
+            self.write("out.csv", rows, encoding)
+            self.write("one.csv", sheet)
+            edited = table.read_bytes()
+            self.assertIn("not replaced", self.call("--draw 100 -o s.csv --save-layout out.csv", 1))
+            self.assertIn(f"kept as out.old-{number}.csv", self.call(f"{line} {more}"))
+            self.assertEqual((self.folder / f"out.old-{number}.csv").read_bytes(), edited)
+        try:
+            os.setxattr(self.folder / "one.csv", "user.test", b"")
+        except OSError:
+            self.skipTest("this file system has no extended attributes, so every table is copied")
+        self.call(f"{line} 3")
+        self.assertEqual(len(list(self.folder.glob("out.old-*"))), 3)
 
     def test_no_output_is_csv_under_a_workbooks_name(self) -> None:
         for option in "-o", "--to-review", "--report", "--web -o":

@@ -138,11 +138,12 @@ class Serving(Batch):
         self.assertEqual(page.stop()[0], 0)
         head, *rows = self.read("out.csv")
         first = {status: next(it for it in rows if it[1] == status) for status in ("undecided", "decided", "reviewed")}
-        for row in first.values():
+        for row in first["undecided"], first["decided"]:
             row[2] = "dog" if row[2] != "dog" else "fox"
         checked, gap = next(it for it in rows if it[1] == "checked"), [it for it in rows if it[1] == "undecided"][-1]
         for row, word, cause in (
             (gap, "dgo", "none of the classes"),
+            (first["reviewed"], "fox", 'the page has "cat"'),
             (checked, PETS[PETS.index(checked[2]) - 1], "in the sample"),
         ):
             self.write("out.csv", typed := [head, *([*it[:2], word, *it[3:]] if it is row else it for it in rows)])

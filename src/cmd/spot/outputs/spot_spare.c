@@ -25,8 +25,10 @@ enum status spot_spare_file(struct spot_table *table, const char *path, const ch
     if (is_read) {
         struct slice text = slice_of(old.text, old.bytes);
         spot_warn_of_redraw(table, path, text);
+        /* No copy is kept of what a file of layouts replaces. */
+        const bool is_lost_table = strcmp(option, "--save-layout") == 0 && spot_is_table(text);
         is_spared = !scan_prefix(&text, "<!doctype html>\n<html") && !scan_prefix(&text, "{\n  \"version\":") &&
-                    sample_has_answers(old.text, old.bytes, &table->sample->exhibits);
+                    (is_lost_table || sample_has_answers(old.text, old.bytes, &table->sample->exhibits));
     }
     input_free(&old);
     return is_spared ? importer_fail(&table->session->run.importer, STATUS_CONFLICT,

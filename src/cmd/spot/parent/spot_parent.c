@@ -11,6 +11,7 @@
 #include "cmd/confined/broker.h"
 #include "cmd/confined/forwarded.h"
 #include "cmd/import/layout_options.h"
+#include "cmd/spot/parent/spot_backup.h"
 #include "cmd/spot/spot_options.h"
 #include "cmd/terminal/output.h"
 #include "home/interrupt.h"
@@ -29,6 +30,7 @@ struct spot_parent {
     char patterns[SPOT_ROUTES_MAX][SPOT_PATTERN_BYTES];
     struct spot_paths paths;
     struct stat seen[SPOT_FILES];
+    bool is_backed_up[SPOT_FILE_SAMPLE]; /* or it needs no copy */
     struct spot_server *server;
     bool has_announced;
     int lock;
@@ -91,6 +93,16 @@ static struct stat spot_parent_look(const char *path) {
     return OWNER_CALL(path, stat(path, &about)) == 0 ? about : (struct stat){0};
 }
 
+static int spot_parent_write_output(struct spot_parent *parent, uint8_t file, struct slice bytes) {
+    const struct invocation *invocation = parent->broker.job.invocation;
+    const char *path = parent->paths.of[file];
+    int code = parent->is_backed_up[file] ? COMMAND_DONE : spot_backup_make(invocation, path, bytes);
+    parent->is_backed_up[file] = code == COMMAND_DONE;
+    if (code == COMMAND_DONE) code = output_write(invocation, path, bytes);
+    if (code == COMMAND_DONE) spot_backup_mark(path, bytes);
+    return code;
+}
+
 /* A spreadsheet knows nothing of the lock. While the page is open, a person may also write answers into the table. */
 static int spot_parent_replace(struct spot_parent *parent, uint8_t file, struct slice bytes) {
     const struct invocation *invocation = parent->broker.job.invocation;
@@ -102,7 +114,8 @@ static int spot_parent_replace(struct spot_parent *parent, uint8_t file, struct 
         return command_refuse(
             invocation, status_name(STATUS_CONFLICT),
             "another program has changed %s, so it was not replaced; stop the command and run it again", path);
-    const int code = output_write(invocation, path, bytes);
+    const int code = file < SPOT_FILE_SAMPLE ? spot_parent_write_output(parent, file, bytes)
+                                             : output_write(invocation, path, bytes);
     parent->seen[file] = spot_parent_look(path);
     if (code == COMMAND_DONE)
         parent->broker.job.outcome = parent->server != NULL ? "your answers are saved, and the same command resumes"

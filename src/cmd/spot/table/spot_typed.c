@@ -2,7 +2,7 @@
  * verdict, so they mend it there, and writing it again must not undo that.
  *
  * An undecided row with an outcome is typed. Any other change shows only against the table as it is now computed, so it counts only if
- * the old one has the same sample and the same odds. */
+ * the old one has the same sample and the same odds. What does not show is kept in a copy (parent/spot_backup.h). */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -170,8 +170,8 @@ static enum status typed_read_table(struct typed_table *typed, struct input *inp
     free(typed->rows);
     checked_free(&typed->subjects);
     size_t kept = 0;
-    for (const struct typed_label *label = typed->labels; label < typed->labels + typed->count; label++)
-        if (typed_is_certain(typed, label)) typed->labels[kept++] = *label;
+    for (size_t i = 0; i < typed->count; i++)
+        if (typed_is_certain(typed, &typed->labels[i])) typed->labels[kept++] = typed->labels[i];
     typed->count = kept;
     return status == STATUS_NOT_FOUND
                ? STATUS_OK
@@ -242,7 +242,8 @@ static bool typed_is_outdated(const struct spot_table *table, const char *path) 
 static void typed_keep_new(struct typed_table *typed, bool is_outdated) {
     struct spot_table *table = typed->table;
     size_t kept = 0, dropped = 0;
-    for (const struct typed_label *label = typed->labels; label < typed->labels + typed->count; label++) {
+    for (size_t i = 0; i < typed->count; i++) {
+        const struct typed_label *label = &typed->labels[i];
         const bool is_known = label->row != TYPED_NO_ROW && !typed->is_other;
         if (is_known && typed_find_class(table, sheet_trim(label->word)) == spot_label(table, label->row) &&
             (label->kind == TYPED_ASIDE || table->reviews[label->row] != CREDIMUS_NO_ANSWER))
@@ -268,7 +269,8 @@ static enum status typed_take_over(const struct typed_table *typed, const struct
     char why[SPOT_WHY_BYTES];
     int8_t answer;
     TRY(typed_check(typed, label, &answer));
-    if (label->kind == TYPED_ANSWER || table->reviews[label->row] == CREDIMUS_NO_ANSWER) {
+    /* A reviewed row that differs may as well be from before the page's answer, in a spreadsheet that was left open. */
+    if (table->reviews[label->row] == CREDIMUS_NO_ANSWER) {
         table->reviews[label->row] = answer;
         return STATUS_OK;
     }
