@@ -152,7 +152,7 @@ static void html_put_point(struct prose *prose, const struct figures *figures, c
         x, y, is_here ? 8 : 4, point->one_in, coverage);
     if (is_here)
         prose_put(prose, "<text class='here' x='%.1f' y='%.1f' text-anchor='%s'>this table: %.1f %%</text>", x,
-                  y - 15, x > 2 * HTML_LEFT ? "middle" : "start", coverage);
+                  coverage > 85 ? y + 32 : y - 15, x > 3 * HTML_LEFT ? "middle" : "start", coverage);
     if (10 % lead != 0) return;
     prose_put(prose, "<text x='%.1f' y='%d' text-anchor='middle'>", x, HTML_TOP + HTML_HEIGHT + 24);
     html_put_rate(prose, point->one_in);
