@@ -1,5 +1,5 @@
-/* Holds src/wire and src/verifier against the vectors of docs/clients/formats.md. Each object is read, must say what the vector says, and is
- * written again to the same bytes, signatures included: Ed25519 is deterministic. */
+/* Holds src/common/wire and src/verify/verifier against the vectors of docs/clients/formats.md. Each object is read, must say what the vector
+ * says, and is written again to the same bytes, signatures included: Ed25519 is deterministic. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
