@@ -15,6 +15,7 @@ def build(cluster: Cluster) -> dict[str, Any]:
         pay.answer(pay.draw(200))
     for checker in cluster.members[:2]:
         if checker is not pay.checker:
+            pay.checker.post(f"{pay.path}/4/abandon", {})
             pay.propose("--checkers", "m1")
         pay.checker = checker
         pay.judge(chance, 50, [1] * 4)

@@ -50,10 +50,10 @@ def promtool(*arguments):
 
 
 def main():
-    code = "".join(read("src", "member", "http", name) for name in ("metrics.c", "causes.c", "followers.c", "hosts.c", "sources.c"))
-    code += read("src", "member", "api", "influence.c")
-    code += read("src", "member", "http", "health_list.c") + read("src", "member", "http", "host_records.c")
-    code += read("src", "member", "http", "health_checks.c") + read("src", "member", "http", "health_dissent.c")
+    names = ["http/metrics.c", "http/health_list.c", "api/influence.c"]
+    names += [f"http/lists/{name}.c" for name in ("followers", "hosts", "sources", "host_records")]
+    names += [f"diagnosis/{name}.c" for name in ("causes", "health_group", "health_checks", "health_dissent")]
+    code = "".join(read("src", "member", name) for name in names)
     code += read("src", "common", "health", "troubles.h")
     told = set(re.findall(r'"([a-z0-9_]+)"', code))
     told |= {f"follow_{name}" for name in re.findall(r'"([a-z0-9_]+)"', read("src", "host", "follow", "vitals.c"))}
