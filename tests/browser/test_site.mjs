@@ -27,7 +27,7 @@ pageTest('the search finds the right page first', async (page) => {
 pageTest('the menu has tutorials, tasks, reference and explanation in this order', async (page) => {
   await page.goto(`${site}docs/use/spot-check.html`);
   const captions = await page.locator('.sidebar-tree .caption').allTextContents();
-  assert.match(captions.join(), /^Tutorials,Tasks with models,(Tasks[^,]+,)+Reference,Explanation/);
+  assert.match(captions.join(), /^Tutorials,Tasks with a group,Tasks with models,(Tasks[^,]+,)+Reference,Explanation/);
 });
 
 pageTest('a guide links to the manual page that it cites, and the reference has the docstrings', async (page) => {

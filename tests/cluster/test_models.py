@@ -363,8 +363,9 @@ def mistakes_are_told_in_time(group: Cluster) -> None:
     options = ["--topic", "wary", "--known", models.file("known.csv", 0, range(300), with_truth=True)]
     write("wrong.csv", ["id", *CLASSES], ([f"q{case}", 0.001, 0.001, 0.998] for case in new))
     run("import", member, "wrong.csv", *options, "--strict", expect=1, says="unlike the known ones")
-    for result in "300 accepted", "0 accepted, 300 voted on before":
-        assert run("import", member, models.file("today.csv", 0, new), *options, "--strict") == f"300 cases: {result}\n"
+    for result, says in ("300 accepted", ""), ("0 accepted, 300 voted on before", "nothing was accepted"):
+        today = models.file("today.csv", 0, new)
+        assert run("import", member, today, *options, "--strict", says=says) == f"300 cases: {result}\n"
     run("import", member, "wrong.csv", *options, says="differ from this member's earlier ones")
     assert json.loads(run("import", member, "wrong.csv", *options, "--json", says="unlike"))["different"] > 200
     advice = run("topic", "end", member, "each").partition("save it first: credimus ")[2].partition("\n")[0]
