@@ -72,7 +72,7 @@ const hasDissent = () => group.members.length > 0 && group.members.every((who) =
 const dissentCard = () => hasDissent() && card('dissent', 'Weights on default questions',
   table(['Member', 'Weight', 'Strikes', 'Weight here', 'Opposed verdicts'], group.members.map(dissentRow)),
   hint('Strikes are the opposed verdicts that a third of the members count as askers. Above 6 they cost weight, and at 12 all of it. ',
-    'On this member’s own questions without a subject, its own count is enough: that is the weight here.'),
+    'On this member’s own questions without a subject, its own count is enough: that is the weight here. It does not hold on questions without an owner.'),
   group.members.some((who) => who.dissent.here.alarmed)
     && hint('Opposing verdicts is no proof of lying. Have the member’s model mended, and it regains its weight as the askers go on. Otherwise, remove it.'));
 

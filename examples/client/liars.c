@@ -35,7 +35,8 @@ int main(void) {
     printf("verdict: %s. %s\n", found.claim.belief.verdict.outcome, found.promise.text);
     TRY(credimus_client_prove(client, id, 3, "hum 500", &proof, &size));
     const struct credimus_trust *keys = credimus_client_trust(client); /* The rest needs no member. */
-    TRY(credimus_trust_report(keys, proof, size, id, "hum 500", scratch, sizeof scratch, &report));
+    const int flaw = credimus_trust_report(keys, proof, size, id, "hum 500", scratch, sizeof scratch, &report);
+    if (flaw != 0) errx(1, "the proof fails: %s", credimus_verify_text(flaw));
     printf("proven: %s sent %.1f nats, and a quorum logged it\n", report.name, (double)report.loglik[0] / 1e9);
     credimus_client_free(proof);
     credimus_client_close(client);

@@ -4,6 +4,7 @@
 
 #include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
+#include "quorum/quorum.h"
 #include "standing/dissent.h"
 
 enum { DISSENT_TABLE_ASKERS_SHOWN = 4 };
@@ -48,8 +49,9 @@ void dissent_table_print(const json_t *members, int name_columns) {
     for (size_t i = 0; i < json_array_size(members); i++)
         dissent_table_print_row(members, json_array_get(members, i), name_columns);
     (void)printf(
-        "OPPOSED VERDICTS counts them among each asker's latest questions.\n"
+        "OPPOSED VERDICTS: 3 of m0's 20 means that it opposed the verdicts on 3 of the last 20 questions that m0 asked.\n"
         "STRIKES is the count that a third of the members have reached as askers. Above %d it costs weight, and at %d all.\n"
-        "WEIGHT HERE holds on this member's own questions without a subject, where its own count is enough.\n",
-        DISSENT_CALM, DISSENT_ALARM);
+        "So WEIGHT falls only once %u members have asked such questions, and ALARM then marks the member.\n"
+        "WEIGHT HERE and ALARM HERE go by this member's count alone. They hold only where it asks without a subject and without --one-in, and never for the C client.\n",
+        DISSENT_CALM, DISSENT_ALARM, quorum_minority((uint32_t)json_array_size(members)) + 1);
 }

@@ -21,8 +21,8 @@ static void health_dissent_put_askers(struct text *text, const struct dissent_vi
         const uint32_t count = dissent_count(view->dissent, asker, member);
         if (count <= DISSENT_CALM || (!is_shared && asker != view->self) || named++ >= HEALTH_DISSENT_NAMED_MAX)
             continue;
-        text_format(text, "%s%" PRIu32 " of %s's last %" PRIu32 " (lapsing at %s)", named > 1 ? ", " : "", count,
-                    roster->names[asker], dissent_questions(view->dissent, asker),
+        text_format(text, "%s%" PRIu32 " of %s's last %" PRIu32 " (forgotten at %s without further questions)",
+                    named > 1 ? ", " : "", count, roster->names[asker], dissent_questions(view->dissent, asker),
                     rfc3339_put(dissent_lapses_us(view->dissent, asker), RFC3339_SECONDS, time));
     }
     if (named > HEALTH_DISSENT_NAMED_MAX)
@@ -32,10 +32,10 @@ static void health_dissent_put_askers(struct text *text, const struct dissent_vi
 static void health_dissent_add_member(const struct dissent_view *view, uint32_t member, json_t *troubles) {
     static const char *const titles[] = {"A PARTNER KEEPS OPPOSING VERDICTS", "THIS MEMBER KEEPS OPPOSING VERDICTS"};
     static const char *const remedies[] = {
-        "This is no proof of lying: a broken or overconfident model looks the same. Have its owner mend that, and it regains its weight "
-        "as the askers go on. Otherwise, a quorum removes it with: credimus member propose MEMBER_DIR remove PARTNER",
+        "This is no proof of lying: a broken or overconfident model looks the same. Have its operator mend that, and it regains its weight "
+        "with further questions. Otherwise, a quorum removes it with: credimus member propose MEMBER_DIR remove PARTNER",
         "See whether its sensor or model is broken, swaps the hypotheses, or reports related readings as if they were independent. "
-        "Once that is mended, it regains its weight as the askers go on. To see the counts: credimus members MEMBER_DIR"};
+        "Once that is mended, it regains its weight with further questions. To see the counts: credimus members MEMBER_DIR"};
     const char *name = machine_roster(view->machine)->names[member];
     const bool is_self = member == view->self, is_shared = member_set_has(&view->alarms, member);
     const uint32_t weight = (is_shared ? view->weights : view->weights_here)[member];
@@ -45,8 +45,10 @@ static void health_dissent_add_member(const struct dissent_view *view, uint32_t 
     health_dissent_put_askers(&askers, view, member);
     json_t *trouble = health_add(
         troubles, (struct health_kind){key, HEALTH_WARNING, titles[is_self], remedies[is_self]},
-        "%s has the weight %.2f on %s; of the questions that count, it opposed the verdicts on %.*s", name,
-        (double)weight / STANDING_ONE, is_shared ? "all default questions" : "this member's own default questions",
+        "%s has the weight %.2f on %s; it opposed the verdicts on %.*s", name, (double)weight / STANDING_ONE,
+        is_shared
+            ? "all default questions"
+            : "the questions that this member owns, which are not those with a subject, with --one-in or from the C client",
         (int)askers.bytes, askers.bytes > 0 ? askers.data : "");
     health_fill(health_label(is_shared ? "member_dissents" : "member_dissents_here", trouble), "PARTNER", name);
     text_free(&askers);
