@@ -135,7 +135,7 @@ def all_agree(village: Village, hosts: list[str]) -> None:
 
     def one() -> bool:
         seen = [village.status(host) for host in hosts]
-        heights = {re.search(r"epoch (\d+), view \d+, height (\d+), certified (\d+)", text).groups() for text in seen}
+        heights = {re.search(r"epoch (\d+) .*\n  height (\d+) .*certified (\d+)", text).groups() for text in seen}
         return len(heights) == 1 and all(len(re.findall(r" up  ", text)) == len(hosts) - 1 for text in seen)
 
     end = time.monotonic() + WATCHDOG_S
