@@ -23,7 +23,7 @@ enum { READY_ROUNDS = 150, ROUND_MS = 200 };
 static const struct option_spec options[] = {
     {"members", "N", "for a new group: the number of members (default 4)", 0},
     {"threshold", "FRACTION", "for a new group: the share of members that must agree (default 3/4)", 0},
-    {"base-port", "P", "for a new group: the first port (default 7100)", 0},
+    {"base-port", "P", "for a new group: the first port; the APIs begin 1000 above it (default 7100)", 0},
     {"engine", "native|cometbft", "for a new group: what orders the blocks (default native)", 0},
     {0},
 };
