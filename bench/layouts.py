@@ -54,7 +54,7 @@ def compare(options: argparse.Namespace, layout: str, folder: Path) -> None:
         subprocess.run([sys.executable, "-c", WRITE, layout, str(options.cases), folder], check=True)
     line = ["spot-check", "--draw", "500", "--seed", "1", "--witnesses", "2", "--answers", f"{folder}/truth.csv"]
     programs = {"credimus": [options.binary, *line], "polars": [sys.executable, "-c", READ]}
-    if options.beside and layout != "crowd-9996":
+    if options.beside:
         programs["beside"] = [options.beside, *line]
     costs: dict[str, list[Cost]] = {name: [] for name in programs}
     for _ in range(options.runs):
