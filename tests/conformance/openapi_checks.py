@@ -22,6 +22,7 @@ PROSE_DETAILS = re.compile(
     r"|: a report can't outlast|^witnesses: the group has only"
     r"|^(odds|by_class): only a calibrated jury|: a calibrated jury has no |^give either after or since"
     r"|^gap: only a jury with checkers|^checkers: (no member is called|such a jury needs one_in|name at least one)"
+    r"|^name the report by author and observation, or by"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6, "relative_tolerance": 6, "gap": 6,
             "time_limit": 6}

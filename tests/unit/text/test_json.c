@@ -334,7 +334,8 @@ static void any_document_then_accepted_exactly_when_jansson_does(void **state) {
         memcpy(copy, text, bytes);
         json_t *root = json_loadb((const char *)text, bytes, JSON_REJECT_DUPLICATES, &error);
         bool takes = read_sample(copy, bytes, &sample, &refusal) == STATUS_OK;
-        bool oracle_takes = root != NULL && is_of_form(root);
+        /* Jansson overlooks a NUL after a number, which JSON does not allow. */
+        bool oracle_takes = root != NULL && is_of_form(root) && memchr(text, 0, bytes) == NULL;
         if (takes != oracle_takes && !(root == NULL && is_range_error(&error))) {
             print_error("document %.*s: here %d, jansson %d\n", (int)bytes, (const char *)text, takes, oracle_takes);
             fail();
