@@ -57,6 +57,8 @@ def is_unusual_value(case: Case, detail: str) -> bool:
         sizes = [(field, len(str(value).encode())) for one in lists for field, value in one.items()]
         is_over = any(size > (64 if field == "name" else 300) for field, size in sizes)
         return is_over or len({one["name"] for one in lists}) < len(lists)
+    if detail.startswith("observation: expected 1 to 128 bytes") and "observation" in (case.query or {}):
+        return len(case.query["observation"].encode()) > 128
     if detail.startswith("give one subject"):
         return case.body.isspace() or len(case.body.encode()) > 4096
     if detail.startswith("a content is named by"):
