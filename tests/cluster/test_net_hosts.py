@@ -107,7 +107,8 @@ def visitors() -> None:
         web.follow()
         assert "would have dropped 3 packets from it, and has let all pass" in web.run(f"why {LISTED_V6}")
         web.run("setup host --check-in")
-        assert re.search(r"^web .* ok, only observes$", alpha.run("status"), re.M)
+        is_current = re.compile(r"^web .* ok, only observes$", re.M).search
+        Cluster.wait_until(lambda: is_current(alpha.run("status")), "the follower has said how far it is")
 
         web.run("setup host --enforce --ports 22,6000-6010")
         web.follow()
