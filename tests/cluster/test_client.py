@@ -117,7 +117,7 @@ def check_waiting(cluster: Cluster, client: Driven) -> None:
     file = Path(cluster.directory, "saved")
     open_one = client.must("ask", title="Open", hypotheses="a,b")
     client.must("tell", id=open_one, name="n", count=1, loglik=40 * NAT, ack=FINAL)
-    client.fails(TIMEOUT, "OPEN", "wait", id=open_one, ms=0)
+    client.fails(TIMEOUT, "OPEN: the question is still open: 1 of 4 members has reported", "wait", id=open_one, ms=0)
     client.fails(TIMEOUT, "", "wait", id=open_one, ms=BRIEF_MS)
     client.fails(REFUSED, "UNKNOWN_QUESTION", "wait", id=NO_QUESTION, ms=0)
     closed = cluster.members[0].ask(title="Closed", hypotheses=["a", "b"])

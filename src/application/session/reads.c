@@ -57,8 +57,11 @@ static int session_take_inquiry(struct credimus_client *client, const uint8_t *i
     return session_say(client, CREDIMUS_E_ARGUMENT, "inquiry: %s", fault);
 }
 
-static int session_is_open(struct credimus_client *client) {
-    (void)session_say(client, CREDIMUS_E_TIMEOUT, "the question is still open");
+/* `question` is the member's JSON, or NULL. What it lacks first is only the member's word. */
+static int session_is_open(struct credimus_client *client, const json_t *question) {
+    const char *lack = reply_text(json_array_get(json_object_get(question, "lacks"), 0), "detail", "");
+    (void)session_say(client, CREDIMUS_E_TIMEOUT, "the question is still open%s%s", lack[0] != '\0' ? ": " : "",
+                      lack);
     memcpy(client->outcome.name, "OPEN", sizeof "OPEN");
     return session_hope_for(client, SESSION_PASSING);
 }
@@ -78,7 +81,7 @@ static int session_judge_verdict(struct credimus_client *client, const struct se
     session_follow(client, &wait->certificate);
     if (belief->verdict.status != CREDIMUS_DECIDED)
         return belief->is_open
-                   ? session_is_open(client)
+                   ? session_is_open(client, NULL)
                    : session_say(client, CREDIMUS_E_UNDECIDED, "the question has ended without a verdict");
     if (answer == CREDIMUS_HOLDS) return 0;
     return session_say(client, CREDIMUS_E_UNEXPECTED, "the verdict is valid, but %s", missed);
@@ -93,7 +96,8 @@ static int session_look(struct credimus_client *client, void *context) {
     int code = requests_send(
         client, &(struct requests_message){.path = path, .reply_bytes_max = REQUESTS_ANSWER_BYTES_MAX}, &question);
     if (code == 0) code = requests_parse(client, &question);
-    if (code == 0 && strcmp(reply_text(question.json, "status", ""), "open") == 0) code = session_is_open(client);
+    if (code == 0 && strcmp(reply_text(question.json, "status", ""), "open") == 0)
+        code = session_is_open(client, question.json);
     reply_free(&question);
     SESSION_TRY(code);
     (void)snprintf(path, sizeof path, "/v1/certificates/%s", wait->id);
