@@ -34,7 +34,7 @@ def install():
     shutil.rmtree(ROOT, ignore_errors=True)
     shutil.rmtree(WORK, ignore_errors=True)
     WORK.mkdir(parents=True)
-    run("meson", "install", "-C", BUILD, "--no-rebuild", "--tags", "runtime,devel", "--destdir", ROOT)
+    run("meson", "install", "-C", BUILD, "--no-rebuild", "--tags", "runtime,devel,man", "--destdir", ROOT)
     return next(ROOT.rglob("credimus.pc"))
 
 
@@ -67,9 +67,9 @@ def check_symbols(shared, archive):
 def check_pages():
     """Every function has its manual page, and the pages are well formed where mandoc can say so."""
     pages = sorted((SOURCE / "packaging" / "man").glob("*.3"))
-    text = "".join(page.read_text() for page in pages)
     for name in (SOURCE / "tests" / "library" / "symbols.txt").read_text().split():
-        assert f".Fn {name}" in text or f".Fo {name}" in text, f"no page in packaging/man speaks of {name}"
+        text = "".join(page.read_text() for page in ROOT.rglob(f"man3/{name}.3"))
+        assert f".Fn {name}" in text or f".Fo {name}" in text, f"no page that is installed as {name}.3 speaks of it"
     if skips.can_try("linting the pages", skips.missing("mandoc")):
         said = subprocess.run(["mandoc", "-Tlint", *map(str, pages)], capture_output=True, text=True, check=False).stdout
         # The pages refer to each other, and none of them is installed where mandoc looks.
