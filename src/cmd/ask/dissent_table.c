@@ -43,7 +43,8 @@ static void dissent_table_print_row(const json_t *members, const json_t *member,
 
 void dissent_table_print(const json_t *members, int name_columns) {
     if (!json_is_object(json_object_get(json_array_get(members, 0), "dissent"))) return;
-    (void)puts("\nOn questions, a member loses weight if it keeps opposing verdicts:");
+    (void)puts("\nThese weights hold on questions, as `credimus ask` and the C client put them by default.\n"
+               "A member loses its weight if it keeps opposing verdicts.");
     (void)printf("%-*s  %6s  %7s  %11s  %s\n", name_columns, "DEFAULT QUESTIONS", "WEIGHT", "STRIKES", "WEIGHT HERE",
                  "OPPOSED VERDICTS");
     for (size_t i = 0; i < json_array_size(members); i++)
