@@ -24,29 +24,29 @@ void check_render_history(struct text *text, const struct machine *machine, cons
     check_render_checkers(text, &topic->terms.jury.checkers);
 }
 
+static void check_render_names(struct text *text, const char *field, const struct roster *roster,
+                               const struct member_set *set) {
+    const uint32_t first = member_set_next(set, 0);
+    text_format(text, ", \"%s\": [", field);
+    for (uint32_t m = first; m < MEMBERS_MAX; m = member_set_next(set, m + 1)) {
+        if (m != first) text_put_text(text, ", ");
+        text_put_string(text, slice_of_text(roster->names[m]));
+    }
+    text_put_text(text, "]");
+}
+
 void check_render_open(struct text *text, const struct machine *machine, const struct open_check *open) {
     const struct roster *roster = machine_roster(machine);
-    const char *before = "";
+    struct member_set awaited;
+    enum check_step step;
+    member_set_clear(&awaited);
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && open_check_awaits(open, m, &step)) (void)member_set_add(&awaited, m);
     check_json_put(text, &open->record);
     check_json_put_time(text, "lapses", open->lapses_us);
     text_format(text, ", \"lasting\": %s", open->record.is_strict ? "true" : "false");
-    text_put_text(text, ", \"waits_for\": [");
-    for (uint32_t m = 0; m < roster->members; m++) {
-        enum check_step step;
-        if (!roster_has(roster, m) || !open_check_awaits(open, m, &step)) continue;
-        text_put_text(text, before);
-        text_put_string(text, slice_of_text(roster->names[m]));
-        before = ", ";
-    }
-    text_put_text(text, "], \"abandoned_by\": [");
-    before = "";
-    for (uint32_t m = member_set_next(&open->abandoning, 0); m < MEMBERS_MAX;
-         m = member_set_next(&open->abandoning, m + 1)) {
-        text_put_text(text, before);
-        text_put_string(text, slice_of_text(roster->names[m]));
-        before = ", ";
-    }
-    text_put_text(text, "]");
+    check_render_names(text, "waits_for", roster, &awaited);
+    check_render_names(text, "abandoned_by", roster, &open->abandoning);
 }
 
 void check_render_answers(struct text *text, const struct group_check *check) {
