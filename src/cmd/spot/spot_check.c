@@ -41,16 +41,16 @@ static void spot_begin(struct spot_job *job) {
 
 static void spot_free(struct spot_job *job) {
     void *const owned[] = {
-        job->sample.sheet.rows,  job->votes.subjects,      job->votes.offsets,          job->sample.draw,
-        job->table.fates,        job->table.reviews,       job->table.verdicts.answers, job->table.verdicts.odds,
-        job->outputs.accuracies, job->session.notes.texts, job->votes.names.texts,      job->group.remarks.texts};
+        job->sample.sheet.rows,      job->sample.draw,         job->table.fates,        job->table.reviews,
+        job->table.verdicts.answers, job->table.verdicts.odds, job->outputs.accuracies, job->session.notes.texts,
+        job->votes.names.texts,      job->group.remarks.texts};
     for (size_t i = 0; i < sizeof owned / sizeof *owned; i++) free(owned[i]);
     layout_options_end(&job->session.run);
     input_free(&job->sample.input);
     minutes_free(&job->votes.minutes);
     checked_free(&job->answers.checked);
     exhibits_free(&job->sample.exhibits);
-    predictions_free(&job->votes.predictions);
+    spot_unload_votes(&job->votes);
     certified_check_free(job->group.certified);
     client_close(job->session.run.importer.client);
     json_t *const held[] = {job->session.warnings, job->session.notes.json, job->votes.names.json, job->group.json,

@@ -20,17 +20,10 @@ static bool spot_can_read_again(const struct spot_sample *sample) {
 }
 
 static void spot_forget_votes(struct spot_sample *sample, struct spot_votes *votes) {
-    predictions_free(&votes->predictions);
-    free(votes->subjects);
-    free(votes->offsets);
+    spot_unload_votes(votes);
     free(sample->draw);
-    votes->predictions = (struct predictions){0};
-    votes->subjects = NULL;
-    votes->offsets = NULL;
     sample->draw = NULL;
     sample->stamp[0] = '\0';
-    memset(votes->members, 0, sizeof votes->members);
-    (void)json_array_clear(votes->names.json);
     (void)json_array_clear(sample->session->notes.json);
     (void)json_array_clear(sample->session->warnings);
     layouts_forget(sample->session->run.importer.layouts);

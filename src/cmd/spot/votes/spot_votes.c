@@ -1,5 +1,7 @@
 #include "cmd/spot/votes/spot_votes.h"
 
+#include <stdlib.h>
+
 #include "cmd/client/evidence.h"
 #include "cmd/import/layout_options.h"
 #include "import/jury/checked.h"
@@ -93,4 +95,15 @@ enum status spot_load_votes(struct spot_votes *votes, struct input *ret_certific
     votes->session->rules_met = votes->predictions.rules_met;
     return option_given(invocation, SPOT_ANSWERS) ? STATUS_OK
                                                   : input_check_rules(importer, votes->predictions.rules_met);
+}
+
+void spot_unload_votes(struct spot_votes *votes) {
+    predictions_free(&votes->predictions);
+    free(votes->subjects);
+    free(votes->offsets);
+    votes->predictions = (struct predictions){0};
+    votes->subjects = NULL;
+    votes->offsets = NULL;
+    memset(votes->members, 0, sizeof votes->members);
+    (void)json_array_clear(votes->names.json);
 }
