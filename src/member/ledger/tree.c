@@ -70,16 +70,25 @@ static enum status from_hashes(struct ledger *ledger, uint32_t level, uint64_t i
     return tree_rebuild_node(ledger, tree_kept, level, index, ret_hash);
 }
 
+/* Whether this parent of two leaves is the stored one or, since that may be damaged too, leads to the node above. */
+static bool tree_confirms_parent(struct ledger *ledger, uint64_t index, const struct hash *parent) {
+    struct hash kept, pair[2], node;
+    if (tree_kept(ledger, 1, index, &kept) == STATUS_OK && hash_equal(&kept, parent)) return true;
+    pair[index & 1] = *parent;
+    if (tree_kept(ledger, 1, index ^ 1, &pair[~index & 1]) != STATUS_OK) return false;
+    merkle_node(&pair[0], &pair[1], &node);
+    return tree_kept(ledger, 2, index >> 1, &kept) == STATUS_OK && hash_equal(&kept, &node);
+}
+
 /* Whether the leaf and its sibling, stored or recomputed, hash to their parent. */
 static bool is_below(struct ledger *ledger, uint64_t index, const struct hash *leaf) {
     static make_hash *const NEIGHBOUR[] = {tree_kept, tree_made};
-    struct hash parent, pair[2], node;
+    struct hash pair[2], parent;
     pair[index & 1] = *leaf;
-    if (tree_kept(ledger, 1, index >> 1, &parent) != STATUS_OK) return false;
     for (size_t i = 0; i < sizeof NEIGHBOUR / sizeof NEIGHBOUR[0]; i++) {
         if (NEIGHBOUR[i](ledger, 0, index ^ 1, &pair[~index & 1]) != STATUS_OK) continue;
-        merkle_node(&pair[0], &pair[1], &node);
-        if (hash_equal(&node, &parent)) return true;
+        merkle_node(&pair[0], &pair[1], &parent);
+        if (tree_confirms_parent(ledger, index >> 1, &parent)) return true;
     }
     return false;
 }

@@ -96,6 +96,23 @@ static void rows_of_all_tables_damaged_at_once_then_opened_and_mended(void **sta
     }
 }
 
+/* Neither both hashes nor both leaves' bytes give the parent, and the parent can't say which of each is right. */
+static void two_leaves_and_their_parent_damaged_then_mended(void **state) {
+    struct twins *twins = *state;
+    char text[512];
+    for (int leaf = 0; leaf < 8; leaf++) {
+        (void)snprintf(text, sizeof text,
+                       "UPDATE leaf SET bytes = zeroblob(length(bytes)) WHERE idx = %d;"
+                       "UPDATE leaf SET hash = zeroblob(32) WHERE idx = %d;"
+                       "UPDATE node SET hash = zeroblob(32) WHERE level = 1 AND idx = %d",
+                       leaf, leaf ^ 1, leaf / 2);
+        file_sql(twins->path, text);
+        twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
+        assert_int_equal(scrub_and_mend(twins, 1), 1);
+        twins_expect_whole(twins);
+    }
+}
+
 /* Others have it, and that of a later height covers it. */
 static void finalization_damaged_then_dropped_unless_it_is_the_newest(void **state) {
     struct twins *twins = *state;
@@ -173,6 +190,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         CASE(any_bit_flipped_that_nobody_reads_then_found_and_mended),
         CASE(rows_of_all_tables_damaged_at_once_then_opened_and_mended),
+        CASE(two_leaves_and_their_parent_damaged_then_mended),
         CASE(finalization_damaged_then_dropped_unless_it_is_the_newest),
         CASE(signature_damaged_then_mended_from_the_leaf_or_by_the_others),
         CASE(signature_zeroed_then_mended_by_the_others),
