@@ -1,4 +1,4 @@
-"""Tests scripts/sweep-seeds under a real Meson: it takes every seeded unit test, also a long one, and names the seed."""
+"""Tests scripts/sweep-seeds under a real Meson: it takes the long seeded tests too, and names the seed."""
 
 import unittest
 
