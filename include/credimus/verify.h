@@ -365,7 +365,7 @@ int credimus_history_fork(const uint8_t *ours, size_t ours_size, const uint8_t *
 struct credimus_trust;
 size_t credimus_trust_size(void);
 
-/* `roster` is a roster file, or NULL for the founders. Returns 0, or an error code, after which the trust must not be used. */
+/* `genesis` is from credimus_genesis_read, and `roster` a roster file or NULL for the founders. After an error, don't use the trust. */
 int credimus_trust_open(const uint8_t *genesis, size_t genesis_size, const uint8_t *roster, size_t roster_size,
                         struct credimus_trust *trust);
 

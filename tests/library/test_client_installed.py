@@ -82,6 +82,19 @@ def check_liars() -> None:
             assert f"```text\n{said}```" in guide, said
 
 
+def check_offline_proof() -> None:
+    program = compiled("verify/report.c", *flags_of("credimus"))
+    with Cluster(4) as cluster:
+        home, genesis = cluster.members[1].directory, shutil.copy(cluster.genesis, ".")
+        asked = cluster.members[1].ask(title="Worn?", hypotheses=["worn", "sound"])
+        cluster.run("tell", home, asked, "--observation", "heat", "--llr", "2", "--ack", "final")
+        cluster.run("certificate", home, asked, "--report", "m1", "--observation", "heat", "-o", "heat.proof")
+    assert run(program, "heat.proof", genesis, "heat").startswith('m1 sent "heat", and ')
+    run(program, "heat.proof", genesis, "hum", expect=3)
+    Path("forged.proof").write_text(re.sub(r"(?m)^(index \d+)", r"\g<1>1", Path("heat.proof").read_text()))
+    run(program, "forged.proof", genesis, "heat", expect=1)
+
+
 def check_sensors(libraries: Path) -> None:
     """Linked statically, beside the program that speaks HTTP by itself."""
     archives = libraries / "libcredimus-client.a", libraries / "libcredimus.a"
@@ -113,4 +126,5 @@ with tempfile.TemporaryDirectory(prefix="credimus-client-") as folder:
     if skips.can_try("the header in C++", skips.missing("c++")):
         check_headers()
     check_sensors(found.parent)
+    check_offline_proof()
     check_liars()
