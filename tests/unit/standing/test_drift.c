@@ -65,19 +65,29 @@ static void one_report_at_the_cap_then_the_increment_of_the_table(void **state) 
     drift_test_fixture_end(&fixture);
 }
 
+static uint32_t drift_test_panels_until_alarm(struct drift_test_fixture *fixture) {
+    uint32_t panel = 0;
+    memset(fixture->memory, 0, drift_bytes(16));
+    drift_init(&fixture->drift, fixture->memory, 16);
+    while (drift_test_ratio_of(fixture, 5) < ONE) {
+        assert_true(++panel < 200);
+        (void)crowd_honest(fixture->crowd);
+        crowd_tell(fixture->crowd, 5, fixture->crowd->y[5][0] + SPREAD);
+        drift_test_speak(fixture);
+    }
+    for (uint32_t i = 0; i < 16; i++) {
+        if (i != 5) assert_true(drift_test_ratio_of(fixture, i) < ONE);
+    }
+    return panel;
+}
+
+/* The alarm takes 67 panels in the median, and 95 or more in one run of twenty. */
 static void steady_bias_then_alarmed_and_nobody_else(void **state) {
     (void)state;
     struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 2);
-    uint32_t panel = 0;
-    while (drift_test_ratio_of(&fixture, 5) < ONE) {
-        assert_true(++panel < 120);
-        (void)crowd_honest(fixture.crowd);
-        crowd_tell(fixture.crowd, 5, fixture.crowd->y[5][0] + SPREAD);
-        drift_test_speak(&fixture);
-    }
-    for (uint32_t i = 0; i < 16; i++) {
-        if (i != 5) assert_true(drift_test_ratio_of(&fixture, i) < ONE);
-    }
+    uint32_t slow = 0;
+    for (int run = 0; run < 9; run++) slow += drift_test_panels_until_alarm(&fixture) >= 95;
+    assert_true(slow <= 4);
     drift_test_fixture_end(&fixture);
 }
 
