@@ -36,6 +36,8 @@ write('texts.csv', 'text,label', (id) => `${textOf(id)},${truthOf(id)}`);
 async function open(page, ...words) {
   const server = await serve([...FILES, '--draw', '40', ...words], folder);
   servers.push(server);
+  // Until the new page has loaded, the old one may still ask its own server.
+  world.earlier = [world.url];
   world.url = new URL(server.url).origin;
   await page.goto(server.url);
   await settled(page);

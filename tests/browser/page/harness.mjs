@@ -30,7 +30,7 @@ tab.setDefaultTimeout(HANG_MS);
 tab.on('pageerror', (error) => faults.push(error.stack));
 tab.on('console', (message) => /Content Security Policy|Trusted/i.test(message.text()) && faults.push(message.text()));
 tab.on('request', (request) => {
-  if (![world.url, world.alone?.url, world.halted?.url].includes(new URL(request.url()).origin) || /[0-9a-f]{64}/.test(request.url())) faults.push(`requested ${request.url()}`);
+  if (![world.url, world.alone?.url, world.halted?.url, ...world.earlier ?? []].includes(new URL(request.url()).origin) || /[0-9a-f]{64}/.test(request.url())) faults.push(`requested ${request.url()}`);
 });
 
 let loads = 0;
