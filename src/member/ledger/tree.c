@@ -70,25 +70,16 @@ static enum status from_hashes(struct ledger *ledger, uint32_t level, uint64_t i
     return tree_rebuild_node(ledger, tree_kept, level, index, ret_hash);
 }
 
-/* Whether this parent of two leaves is the stored one or, since that may be damaged too, leads to the node above. */
-static bool tree_confirms_parent(struct ledger *ledger, uint64_t index, const struct hash *parent) {
-    struct hash kept, pair[2], node;
-    if (tree_kept(ledger, 1, index, &kept) == STATUS_OK && hash_equal(&kept, parent)) return true;
-    pair[index & 1] = *parent;
-    if (tree_kept(ledger, 1, index ^ 1, &pair[~index & 1]) != STATUS_OK) return false;
-    merkle_node(&pair[0], &pair[1], &node);
-    return tree_kept(ledger, 2, index >> 1, &kept) == STATUS_OK && hash_equal(&kept, &node);
-}
-
 /* Whether the leaf and its sibling, stored or recomputed, hash to their parent. */
 static bool is_below(struct ledger *ledger, uint64_t index, const struct hash *leaf) {
     static make_hash *const NEIGHBOUR[] = {tree_kept, tree_made};
-    struct hash pair[2], parent;
+    struct hash parent, pair[2], node;
     pair[index & 1] = *leaf;
+    if (tree_kept(ledger, 1, index >> 1, &parent) != STATUS_OK) return false;
     for (size_t i = 0; i < sizeof NEIGHBOUR / sizeof NEIGHBOUR[0]; i++) {
         if (NEIGHBOUR[i](ledger, 0, index ^ 1, &pair[~index & 1]) != STATUS_OK) continue;
-        merkle_node(&pair[0], &pair[1], &parent);
-        if (tree_confirms_parent(ledger, index >> 1, &parent)) return true;
+        merkle_node(&pair[0], &pair[1], &node);
+        if (hash_equal(&node, &parent)) return true;
     }
     return false;
 }
@@ -106,9 +97,27 @@ static enum status from_bytes(struct ledger *ledger, uint32_t level, uint64_t in
     return tree_rebuild_node(ledger, make_surely, level, index, ret_hash);
 }
 
-/* Candidates for a node's hash: as stored, or computed from its children, its leaves' hashes or their bytes. */
-static make_hash *const GUESSES[] = {tree_kept, tree_made, from_hashes, from_bytes};
-enum { GUESSES_COUNT = sizeof GUESSES / sizeof GUESSES[0] };
+static enum status tree_make_left(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) {
+    return (index % 2 == 0 ? tree_made : tree_kept)(ledger, level, index, ret_hash);
+}
+
+static enum status tree_make_right(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) {
+    return (index % 2 == 1 ? tree_made : tree_kept)(ledger, level, index, ret_hash);
+}
+
+static enum status from_left_bytes(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) {
+    return tree_rebuild_node(ledger, tree_make_left, level, index, ret_hash);
+}
+
+static enum status from_right_bytes(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) {
+    return tree_rebuild_node(ledger, tree_make_right, level, index, ret_hash);
+}
+
+/* Candidates for a node's hash: as stored, or computed from its children, its leaves' hashes or their bytes. The last
+ * two take the bytes of one leaf of each pair and the hash of the other, for a pair whose parent can't decide. */
+static make_hash *const GUESSES[] = {tree_kept,  tree_made,       from_hashes,
+                                     from_bytes, from_left_bytes, from_right_bytes};
+enum { GUESS_FROM_BYTES = 3, GUESSES_COUNT = sizeof GUESSES / sizeof GUESSES[0] };
 struct guesses {
     struct hash hashes[GUESSES_COUNT];
     uint32_t count;
@@ -224,12 +233,12 @@ static bool is_among(const struct hash *hash, const struct hash *others, uint32_
 }
 
 /* Picks a guess without the root: the stored hash if another guess confirms it, else the hash from the bytes if
- * confirmed. A leaf has only its bytes to compare with, so it can't be decided. */
+ * a guess that read no bytes confirms it. A leaf has only its bytes to compare with, so it can't be decided. */
 static bool find_sure(const struct suspect *suspect, struct hash *ret_hash) {
-    const struct hash *kept = &suspect->guesses.hashes[0], *of_bytes = &kept[GUESSES_COUNT - 1];
+    const struct hash *kept = &suspect->guesses.hashes[0], *of_bytes = &kept[GUESS_FROM_BYTES];
     bool is_kept = is_among(kept, kept + 1, GUESSES_COUNT - 1);
     *ret_hash = is_kept ? *kept : *of_bytes;
-    return suspect->level > 0 && (is_kept || is_among(of_bytes, kept + 1, GUESSES_COUNT - 2));
+    return suspect->level > 0 && (is_kept || is_among(of_bytes, kept + 1, GUESS_FROM_BYTES - 1));
 }
 
 /* The root may be damaged as well. */

@@ -96,20 +96,30 @@ static void rows_of_all_tables_damaged_at_once_then_opened_and_mended(void **sta
     }
 }
 
-/* Neither both hashes nor both leaves' bytes give the parent, and the parent can't say which of each is right. */
+/* Neither both hashes nor both leaves' bytes give the parent, and the parent can't say which of each is right. The
+ * parent of the last pair is a peak, which only the root can confirm. */
 static void two_leaves_and_their_parent_damaged_then_mended(void **state) {
+    static const char *const NODES[] = {
+        "level = 1 AND idx = (SELECT n >> 1 FROM place)",
+        "level = 1 AND idx >> 1 = (SELECT n >> 2 FROM place)",
+        "level > 0 AND idx = (SELECT n >> level FROM place)",
+    };
     struct twins *twins = *state;
+    const int paired = (int)(twins->sample.log.count & ~UINT64_C(1));
     char text[512];
-    for (int leaf = 0; leaf < 8; leaf++) {
-        (void)snprintf(text, sizeof text,
-                       "UPDATE leaf SET bytes = zeroblob(length(bytes)) WHERE idx = %d;"
-                       "UPDATE leaf SET hash = zeroblob(32) WHERE idx = %d;"
-                       "UPDATE node SET hash = zeroblob(32) WHERE level = 1 AND idx = %d",
-                       leaf, leaf ^ 1, leaf / 2);
-        file_sql(twins->path, text);
-        twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-        assert_int_equal(scrub_and_mend(twins, 1), 1);
-        twins_expect_whole(twins);
+    assert_int_equal(paired % 4, 2);
+    for (size_t i = 0; i < sizeof NODES / sizeof NODES[0]; i++) {
+        for (int leaf = paired - 8; leaf < paired; leaf++) {
+            (void)snprintf(text, sizeof text,
+                           "UPDATE leaf SET bytes = zeroblob(length(bytes)) WHERE idx = %d;"
+                           "UPDATE leaf SET hash = zeroblob(32) WHERE idx = %d;"
+                           "WITH place (n) AS (VALUES (%d)) UPDATE node SET hash = zeroblob(32) WHERE %s",
+                           leaf, leaf ^ 1, leaf, NODES[i]);
+            file_sql(twins->path, text);
+            twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
+            assert_int_equal(scrub_and_mend(twins, 1), 1);
+            twins_expect_whole(twins);
+        }
     }
 }
 
