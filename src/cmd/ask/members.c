@@ -182,8 +182,8 @@ static void members_print_table(const json_t *answer) {
     dissent_table_print(members, NAME_COLUMNS);
     (void)putchar('\n');
     if (rules >= RULES_DISSENT)
-        (void)puts("The next weights don't hold on default questions. They are only for series, for juries\n"
-                   "without an error rate, and for questions that were asked with --evidence.");
+        (void)puts("The next weights don't hold on default questions.\n"
+                   "They are for panels, pools, numbers, series, and juries without an error rate.");
     (void)printf("%-*s  %6s  %10s  %9s  %14s  %s\n", NAME_COLUMNS, "MEMBER", "WEIGHT", "REPUTATION", "SUSPICION",
                  "REVEALED", "WHY");
     for (size_t i = 0; i < json_array_size(members); i++) members_print_row(json_array_get(members, i));
