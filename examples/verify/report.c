@@ -30,7 +30,10 @@ int main(int count, char **words) {
     flaw =
         credimus_trust_report(trust, (unsigned char *)proof, size, NULL, words[3], scratch, sizeof scratch, &report);
     free(trust);
-    if (strcmp(credimus_reason_name(flaw), "WRONG_OUTCOME") == 0)
+    const char *reason = credimus_reason_name(flaw);
+    if (strcmp(reason, "VERSION") == 0 || strcmp(reason, "MISSING") == 0)
+        errx(CREDIMUS_MISUSE, "%s was not checked: %s", words[1], credimus_verify_text(flaw));
+    if (strcmp(reason, "WRONG_OUTCOME") == 0)
         errx(CREDIMUS_UNEXPECTED, "%s is valid, but proves no report of that name", words[1]);
     if (flaw != 0) errx(CREDIMUS_INVALID, "%s: %s", words[1], credimus_verify_text(flaw));
     printf("%s sent \"%s\", and %u of %u members signed the log\n", report.name, report.observation, report.signers,

@@ -93,6 +93,8 @@ def check_offline_proof() -> None:
     run(program, "heat.proof", genesis, "hum", expect=3)
     Path("forged.proof").write_text(re.sub(r"(?m)^(index \d+)", r"\g<1>1", Path("heat.proof").read_text()))
     run(program, "forged.proof", genesis, "heat", expect=1)
+    Path("newer.proof").write_text(re.sub(r"^(credimus/certificate/)\d+", r"\g<1>99", Path("heat.proof").read_text()))
+    run(program, "newer.proof", genesis, "heat", expect=2)
 
 
 def check_sensors(libraries: Path) -> None:
