@@ -41,6 +41,7 @@ async function open(page, ...words) {
   world.url = new URL(server.url).origin;
   await page.goto(server.url);
   await settled(page);
+  world.earlier = [];
   return server;
 }
 
