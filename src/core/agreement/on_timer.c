@@ -100,11 +100,15 @@ void agreement_arm(struct agreement *a, uint64_t now_us) {
     agreement_trace(a, TRACE_TIMER_SET, a->view, (struct agreement_trace){.number = deadline - now_us});
 }
 
-/* Rule 4. Never after a finalize vote in the same view. */
+/* Rule 4. Never after a finalize vote in the same view. A vote that was restored without its certificate has not been
+ * counted yet, and in a group of one no other vote comes to cause that. */
 static void view_timer_nullify(struct agreement *a, uint64_t now_us, const char *reason) {
     const struct view *view = agreement_view_at(a, a->view);
-    if (view != NULL && (view->voted[VOTE_NULLIFY] || agreement_is_bound(a, view))) return;
-    if (!agreement_may_sign(a, a->view)) return;
+    if ((view != NULL && agreement_is_bound(a, view)) || !agreement_may_sign(a, a->view)) return;
+    if (view != NULL && view->voted[VOTE_NULLIFY]) {
+        agreement_act_on_votes(a, now_us, view, VOTE_NULLIFY, &(struct hash){0});
+        return;
+    }
     agreement_trace(a, TRACE_VIEW_GIVEN_UP, a->view, (struct agreement_trace){.reason = reason});
     agreement_vote(a, now_us, a->view, VOTE_NULLIFY, NULL);
 }

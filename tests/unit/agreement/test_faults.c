@@ -129,6 +129,22 @@ static void restarted_after_a_nullify_vote_then_no_finalize_vote(void **state) {
     net_free(net);
 }
 
+/* Nobody else sends a vote that would make it count them. */
+static void group_of_one_restarted_with_its_vote_and_no_certificate_then_it_goes_on(void **state) {
+    (void)state;
+    static const enum vote_kind KINDS[] = {VOTE_NOTARIZE, VOTE_NULLIFY};
+    for (size_t i = 0; i < sizeof KINDS / sizeof KINDS[0]; i++) {
+        struct net *net = net_new(1, 1);
+        struct net_disk *disk = net->members[0].disk;
+        const struct hash *block = KINDS[i] == VOTE_NULLIFY ? NULL : &net->chain;
+        disk->votes[disk->votes_count++] = net_vote(net, 0, 1, KINDS[i], block);
+        net_start(net, 0);
+        net_produce(net, 0);
+        assert_true(net_run_to_height(net, 1, 10 * SECOND));
+        net_free(net);
+    }
+}
+
 static void restarted_after_a_finalize_vote_then_no_nullify_vote(void **state) {
     (void)state;
     struct net *net = alone(0);
@@ -497,6 +513,7 @@ int main(void) {
         cmocka_unit_test(vote_is_malformed_in_what_it_names_then_refused),
         cmocka_unit_test(restarted_after_a_notarize_vote_then_another_block_gets_none),
         cmocka_unit_test(restarted_after_a_nullify_vote_then_no_finalize_vote),
+        cmocka_unit_test(group_of_one_restarted_with_its_vote_and_no_certificate_then_it_goes_on),
         cmocka_unit_test(restarted_after_a_finalize_vote_then_no_nullify_vote),
         cmocka_unit_test(leader_restarted_after_its_proposal_then_it_sends_the_same_one),
         cmocka_unit_test(bare_quorum_nullified_and_all_of_it_restarts_then_own_votes_count_again),
