@@ -100,6 +100,12 @@ bool replica_is_stranded(const struct replica *r) {
     return r->forgot || (r->is_unread && r->heads == 1);
 }
 
+/* A restarted member signs its newest height again when a peer lacks that signature, and a lone one has no peer. The
+ * height at which a successor was founded is certified with its first block. */
+static bool recover_lacks_own_certificate(const struct replica *r) {
+    return r->heads == 1 && machine_height(r->machine) > num_max_u64(r->certified.height, r->genesis.after.height);
+}
+
 static void finish_when_ready(struct replica *r) {
     if (quorum_is_small(r->heads) ? !recover_suffices_in_small(r) : recover_answer_count(r) < answers_needed(r))
         return;
@@ -111,6 +117,7 @@ static void finish_when_ready(struct replica *r) {
     uint64_t votes_from = signed_view(r) + !PLANTED_BUG(VOTES_TOO_EARLY_AFTER_AMNESIA);
     agreement_unmute(r->agreement, r->now.mono_us, r->forgot ? votes_from : 0);
     r->forgot = false;
+    if (recover_lacks_own_certificate(r)) (void)replica_own_attestation(r);
     if (lanes_outstanding(&r->lanes, r->self) > 0) replica_ack_again(r); /* those have waited */
     replica_resubmit(r);
 }
