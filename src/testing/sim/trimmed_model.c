@@ -63,7 +63,7 @@ static void modelled_weigh(struct sim *sim, const struct modelled_question *ques
 
 static void modelled_add_up(struct sim *sim, const struct modelled_question *question, const struct machine *machine,
                             struct modelled_totals *ret_totals) {
-    uint32_t weights[MEMBERS_MAX];
+    uint32_t weights[MEMBERS_MAX] = {0};
     modelled_weigh(sim, question, machine, weights);
     ret_totals->contributors = 0;
     ret_totals->items = 0;
