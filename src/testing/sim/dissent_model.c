@@ -17,6 +17,10 @@ struct modelled_slot {
     uint64_t asked_us;
     bool is_waiting;
     struct member_set opposers;
+    bool may_reveal;
+    struct hash commitment;
+    uint64_t ended_us;
+    struct dissent_ending ending;
 };
 
 /* The newest slot comes first. */
@@ -63,7 +67,8 @@ void dissent_model_follow(struct sim *sim, const struct machine *machine) {
     }
 }
 
-void dissent_model_ask(struct sim *sim, uint32_t asker, const struct question_id *id, uint64_t now_us) {
+void dissent_model_ask(struct sim *sim, uint32_t asker, const struct question_id *id, const struct hash *commitment,
+                       uint64_t now_us) {
     struct modelled_window *window = &dissent_model_of(sim)->windows[asker];
     uint32_t young = 0;
     for (uint32_t i = 0; i < MODEL_WINDOW; i++) {
@@ -73,20 +78,51 @@ void dissent_model_ask(struct sim *sim, uint32_t asker, const struct question_id
     }
     if (young >= MODEL_RUN && window->taken % MODEL_RUN == 0) return;
     memmove(window->slots + 1, window->slots, sizeof window->slots - sizeof *window->slots);
-    window->slots[0] = (struct modelled_slot){.id = *id, .asked_us = now_us, .is_waiting = true};
+    window->slots[0] =
+        (struct modelled_slot){.id = *id, .asked_us = now_us, .is_waiting = true, .may_reveal = commitment != NULL};
+    if (commitment != NULL) window->slots[0].commitment = *commitment;
     window->taken++;
 }
 
-void dissent_model_end(struct sim *sim, const struct question_id *id, const struct member_set *opposers) {
+void dissent_model_end(struct sim *sim, const struct question_id *id, const struct dissent_ending *ending,
+                       uint64_t now_us) {
     struct dissent_model *model = dissent_model_of(sim);
     for (uint32_t asker = 0; asker < MEMBERS_MAX; asker++) {
         for (uint32_t i = 0; i < MODEL_WINDOW && member_set_has(&model->members, asker); i++) {
             struct modelled_slot *slot = &model->windows[asker].slots[i];
             if (!slot->is_waiting || !question_id_equal(&slot->id, id)) continue;
             slot->is_waiting = false;
-            slot->opposers = *opposers;
+            slot->opposers = ending->opposers;
+            slot->ending = *ending;
+            slot->ended_us = now_us;
         }
     }
+}
+
+/* An owner opens its commitment once, and that counts only within a week after the end. */
+void dissent_model_reveal(struct sim *sim, uint32_t member, const struct item *item, uint64_t now_us) {
+    const uint32_t answer = item->reveal.hypothesis;
+    struct hash commitment;
+    commitment_of(item->reveal.salt, answer, &commitment);
+    for (uint32_t i = 0; i < MODEL_WINDOW; i++) {
+        struct modelled_slot *slot = &dissent_model_of(sim)->windows[member].slots[i];
+        if (!slot->may_reveal || !question_id_equal(&slot->id, &item->reveal.question)) continue;
+        if (!hash_equal(&commitment, &slot->commitment)) return;
+        slot->may_reveal = false;
+        bool is_in_time = !slot->is_waiting && now_us - slot->ended_us < 7 * MODEL_DAY_US;
+        if (!is_in_time || answer == OPENING_ORDINARY) return;
+        slot->opposers = (struct member_set){{0}};
+        if (answer == slot->ending.rival) slot->opposers = slot->ending.if_rival;
+        if (answer == slot->ending.top) slot->opposers = slot->ending.if_top;
+    }
+}
+
+void dissent_model_forget(struct sim *sim, const struct question_id *id) {
+    struct dissent_model *model = dissent_model_of(sim);
+    for (uint32_t asker = 0; asker < MEMBERS_MAX; asker++)
+        for (uint32_t i = 0; i < MODEL_WINDOW && member_set_has(&model->members, asker); i++)
+            if (question_id_equal(&model->windows[asker].slots[i].id, id))
+                model->windows[asker].slots[i].may_reveal = false;
 }
 
 static uint32_t dissent_model_count(const struct dissent_model *model, const struct machine *machine, uint32_t asker,

@@ -151,6 +151,10 @@ static bool modelled_counts_dissent(const struct modelled_question *question) {
     return question->has_own_weights && (double)question->ask.decide_at >= floor(QUANTA_PER_NAT * log(99));
 }
 
+static double modelled_opposing_total(const struct modelled_question *question) {
+    return floor(QUANTA_PER_NAT * log(99)) + ceil(QUANTA_PER_NAT * log(question->ask.hypotheses_count - 1));
+}
+
 static struct member_set modelled_opposers(const struct modelled_question *question, uint32_t verdict) {
     const uint32_t k = question->ask.hypotheses_count;
     struct member_set opposers = {{0}};
@@ -162,11 +166,30 @@ static struct member_set modelled_opposers(const struct modelled_question *quest
                 if (report->member == m && !report->is_retracted)
                     against += (double)(report->loglik[rival] - report->loglik[verdict]);
             }
-            if (against >= floor(QUANTA_PER_NAT * log(99)) + ceil(QUANTA_PER_NAT * log(k - 1)))
-                member_set_add(&opposers, m);
+            if (against >= modelled_opposing_total(question)) member_set_add(&opposers, m);
         }
     }
     return opposers;
+}
+
+/* A canary's answer is opposed by those who did oppose it, as far as the record's totals show that. */
+static struct dissent_ending modelled_ending(const struct modelled_question *question,
+                                             const struct record_belief *belief) {
+    struct dissent_ending ending = {0};
+    struct promise promise;
+    if (!record_promise(belief, &promise)) return ending;
+    const struct member_set of_top = modelled_opposers(question, belief->top),
+                            of_rival = modelled_opposers(question, promise.rival);
+    const double least = modelled_opposing_total(question);
+    ending.top = belief->top;
+    ending.rival = promise.rival;
+    for (uint32_t m = 0; m < promise.places; m++) {
+        const double total = promise.totals[m] == PROMISE_SILENT ? 0 : (double)promise.totals[m];
+        if (member_set_has(&of_top, m) && -total >= least) member_set_add(&ending.if_top, m);
+        if (member_set_has(&of_rival, m) && total >= least) member_set_add(&ending.if_rival, m);
+    }
+    if (belief->status == QUESTION_DECIDED) ending.opposers = ending.if_top = of_top;
+    return ending;
 }
 
 /* The open questions. */
@@ -221,7 +244,7 @@ static void modelled_ask(struct sim_member *body, uint32_t member, const struct 
     item_question_id(member, writer_slice(&writer), &id);
     struct modelled_question **at = modelled_find(body->sim, &id);
     if (*at != NULL && modelled_counts_dissent(*at) && roster_has(machine_roster(machine), member))
-        dissent_model_ask(body->sim, member, &id, machine_time_us(machine));
+        dissent_model_ask(body->sim, member, &id, NULL, machine_time_us(machine));
     if (*at != NULL || machine_find_question(machine, &id, &index) != STATUS_OK) return;
     MUST(machine_belief_at(machine, index, &belief));
     if (belief.status != QUESTION_OPEN || belief.height != machine_height(machine)) return;
@@ -230,7 +253,9 @@ static void modelled_ask(struct sim_member *body, uint32_t member, const struct 
     *question = (struct modelled_question){
         .id = id, .ask = item->ask, .asker = member, .heads = machine_heads(machine), .is_owed = true};
     question->has_own_weights = machine_roster(machine)->rules >= RULES_DISSENT;
-    if (modelled_counts_dissent(question)) dissent_model_ask(body->sim, member, &id, machine_time_us(machine));
+    if (modelled_counts_dissent(question))
+        dissent_model_ask(body->sim, member, &id, item->ask.is_ownerless ? NULL : &item->ask.commitment,
+                          machine_time_us(machine));
     if (item->ask.deadline_us == 0 || item->ask.is_ownerless ||
         !num_add_u64(machine_time_us(machine), item->ask.deadline_us, &question->deadline_us))
         question->deadline_us = UINT64_MAX;
@@ -296,6 +321,7 @@ static void modelled_lose(struct sim *sim, struct modelled_question **at) {
 static void modelled_execute(struct sim_member *body, uint32_t member, const struct item *item) {
     const struct question_id *id = NULL;
     if (item->kind == ITEM_ASK && mode_is_trimmed(item->ask.mode)) modelled_ask(body, member, item);
+    if (item->kind == ITEM_REVEAL) dissent_model_reveal(body->sim, member, item, machine_time_us(body->machine));
     if (item->kind == ITEM_TELL) id = &item->tell.question;
     if (item->kind == ITEM_RETRACT) id = &item->retract.question;
     if (item->kind == ITEM_CLOSE) id = &item->close.question;
@@ -333,6 +359,7 @@ static void modelled_check(struct sim_member *body, const struct machine_change 
     struct sim *sim = body->sim;
     const struct record_belief *belief = change->belief;
     struct modelled_question **at = modelled_find(sim, &belief->question);
+    if (change->question.is_forgotten) dissent_model_forget(sim, &belief->question);
     if (*at == NULL) return;
     const char *difference =
         change->question.is_forgotten ? NULL : modelled_difference(sim, *at, body->machine, belief);
@@ -346,9 +373,8 @@ static void modelled_check(struct sim_member *body, const struct machine_change 
     (*at)->is_owed = false;
     sim->report.verdicts += belief->status == QUESTION_DECIDED;
     if (belief->status == QUESTION_OPEN && !change->question.is_forgotten) return;
-    const struct member_set opposers =
-        belief->status == QUESTION_DECIDED ? modelled_opposers(*at, belief->top) : (struct member_set){{0}};
-    dissent_model_end(sim, &belief->question, &opposers);
+    const struct dissent_ending ending = modelled_ending(*at, belief);
+    dissent_model_end(sim, &belief->question, &ending, machine_time_us(body->machine));
     modelled_drop(at);
 }
 
