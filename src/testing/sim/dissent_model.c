@@ -110,7 +110,7 @@ void dissent_model_reveal(struct sim *sim, uint32_t member, const struct item *i
         if (!hash_equal(&commitment, &slot->commitment)) return;
         slot->may_reveal = false;
         bool is_in_time = !slot->is_waiting && now_us - slot->ended_us < 7 * MODEL_DAY_US;
-        if (!is_in_time || answer == OPENING_ORDINARY) return;
+        if (!is_in_time || answer >= slot->ending.hypotheses_count) return;
         slot->opposers = (struct member_set){{0}};
         if (answer == slot->ending.rival) slot->opposers = slot->ending.if_rival;
         if (answer == slot->ending.top) slot->opposers = slot->ending.if_top;

@@ -7,6 +7,7 @@
 /* Who has opposed a question that has ended, and who will have if its owner reveals one of two answers. */
 struct dissent_ending {
     struct member_set opposers;
+    uint32_t hypotheses_count; /* any other answer reveals an ordinary question */
     uint32_t top, rival;
     struct member_set if_top, if_rival;
 };

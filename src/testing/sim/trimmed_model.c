@@ -2,7 +2,8 @@
  * from the executed items alone, in floating point, and each record must say what the model says.
  *
  * It listens to the first honest member that executes a height. It never restarts and takes no snapshot, so whatever those
- * lose shows. From the machine it takes only the roster, the weights before dissent, the time, and whether an ask was accepted. */
+ * lose shows. From the machine it takes only the roster, the weights before dissent, the time, whether an ask was accepted, and
+ * for a revealed canary the rival and the totals of its record. */
 #include "sim/world.h"
 
 #include <math.h>
@@ -175,7 +176,7 @@ static struct member_set modelled_opposers(const struct modelled_question *quest
 /* A canary's answer is opposed by those who did oppose it, as far as the record's totals show that. */
 static struct dissent_ending modelled_ending(const struct modelled_question *question,
                                              const struct record_belief *belief) {
-    struct dissent_ending ending = {0};
+    struct dissent_ending ending = {.hypotheses_count = question->ask.hypotheses_count};
     struct promise promise;
     if (!record_promise(belief, &promise)) return ending;
     const struct member_set of_top = modelled_opposers(question, belief->top),
