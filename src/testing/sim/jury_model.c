@@ -259,24 +259,24 @@ static void jury_model_lapse(const struct sim_member *body, const struct jury_mo
         cast->has_lapsed |= question_id_equal(&cast->question, &begun->question);
 }
 
-/* Returns what differs, or NULL. In a large state, sweeps and expiry may lag. */
+/* Returns what differs, or NULL. In a large state, sweeps and expiry may lag, so the model only notes which cases have lapsed. */
 static const char *jury_model_account(struct sim_member *body, const struct record_topic *topic) {
     struct jury_model *model = body->sim->jury;
     const uint64_t deadline_us = topic->terms.jury.deadline_us;
-    if (machine_roster(body->machine)->rules < RULES_DOCKETS ||
-        machine_subjects_count(body->machine) > JURY_MODEL_OPEN_MOST)
-        return NULL;
-    machine_subjects_each(body->machine, NULL, jury_model_see_case, body);
+    const bool is_large = machine_subjects_count(body->machine) > JURY_MODEL_OPEN_MOST;
+    if (machine_roster(body->machine)->rules < RULES_DOCKETS) return NULL;
+    if (!is_large) machine_subjects_each(body->machine, NULL, jury_model_see_case, body);
     for (uint64_t i = model->begun_count, index; i > 0; i--) {
         struct jury_model_begun *begun = &model->begun[i - 1];
         if (machine_find_question(body->machine, &begun->question, &index) != STATUS_OK) {
             jury_model_lapse(body, begun, topic->terms.lifetime_us);
             *begun = model->begun[--model->begun_count];
             model->lapsed++;
-        } else if (deadline_us > 0 && machine_time_us(body->machine) - begun->since_us >= deadline_us) {
+        } else if (!is_large && deadline_us > 0 && machine_time_us(body->machine) - begun->since_us >= deadline_us) {
             return "a case is open after its deadline";
         }
     }
+    if (is_large) return NULL;
     if (topic->caseload.sealed != model->sealed) return "the sealed cases";
     if (topic->caseload.pending < model->begun_count ||
         topic->caseload.pending > machine_subjects_count(body->machine))
