@@ -241,9 +241,9 @@ static void show_print_support(const json_t *belief) {
 
 static void show_print_accuracy(const json_t *belief, uint32_t members) {
     char sentence[ACCURACY_SENTENCE_BYTES];
-    struct track_record record = {0};
+    struct measured_accuracy record = {0};
     if (number_view_is(belief) || reply_whole(belief, "contributors") == 0) return;
-    if (strcmp(reply_text(belief, "status", ""), "decided") == 0) record = terms_view_track_record(belief);
+    if (strcmp(reply_text(belief, "status", ""), "decided") == 0) record = terms_view_measured_accuracy(belief);
     (void)printf("  %s\n", accuracy_sentence(record, sentence));
     uint32_t support = (uint32_t)reply_whole(belief, "support");
     if (accuracy_rests_on_minority(record, support, members))

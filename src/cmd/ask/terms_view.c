@@ -31,11 +31,11 @@ static void terms_view_print_time(const char *label, double seconds) {
     number_view_print_duration(seconds);
 }
 
-struct track_record terms_view_track_record(const json_t *owner) {
+struct measured_accuracy terms_view_measured_accuracy(const json_t *owner) {
     const json_t *record = json_object_get(json_object_get(owner, "terms"), "track_record");
     long long verdicts = reply_whole(record, "verdicts"), right = reply_whole(record, "right");
-    if (right < 0 || right > verdicts || verdicts > TRACK_RECORD_MAX) return (struct track_record){0};
-    return (struct track_record){(uint32_t)verdicts, (uint32_t)right};
+    if (right < 0 || right > verdicts || verdicts > ACCURACY_VERDICTS_MAX) return (struct measured_accuracy){0};
+    return (struct measured_accuracy){(uint32_t)verdicts, (uint32_t)right};
 }
 
 /* Where the tolerance is a share of the value, decide_at is only the least that it can be. */

@@ -10,6 +10,6 @@
  * or have no effect in that mode, are left out. Prints nothing if the terms are unknown. */
 void terms_view_print(const json_t *owner);
 /* The track record in its terms; all zeros if there is none, or it makes no sense. */
-struct track_record terms_view_track_record(const json_t *owner);
+struct measured_accuracy terms_view_measured_accuracy(const json_t *owner);
 
 #endif

@@ -101,7 +101,8 @@ static int fit_take_plan(const struct invocation *invocation, struct trial_plan 
     if (code == COMMAND_DONE) code = fit_take_support(invocation, &ret_plan->min_support);
     if (code == COMMAND_DONE)
         code = option_number(invocation, OPTION_MIN_CONTRIBUTORS, 1, MEMBERS_MAX, 0, &contributors);
-    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_HOLD_OUT, 1, TRACK_RECORD_MAX, 0, &held_out);
+    if (code == COMMAND_DONE)
+        code = option_number(invocation, OPTION_HOLD_OUT, 1, ACCURACY_VERDICTS_MAX, 0, &held_out);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_SEED, 0, UINT64_MAX, 1, &ret_plan->seed);
     ret_plan->share = (double)share / (double)QUANTA_PER_NAT;
     ret_plan->min_contributors = (uint32_t)contributors;
@@ -212,7 +213,7 @@ static int fit_check_cases(const struct fit_job *job) {
                                                    : "");
     case TRIAL_TOO_MANY:
         return command_refuse(invocation, status_name(STATUS_TOO_MANY),
-                              "too many known answers: a track record counts at most %d", TRACK_RECORD_MAX);
+                              "too many known answers: a track record counts at most %d", ACCURACY_VERDICTS_MAX);
     case TRIAL_ONE_CLASS:
         return command_refuse(
             invocation, status_name(STATUS_BAD_VALUE),

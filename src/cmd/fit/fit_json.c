@@ -15,11 +15,11 @@ static json_t *fitting_ratio(double part, double whole) { return whole > 0 ? jso
 
 static json_t *fitting_nats(int64_t quanta) { return evidence_decimal(quanta, 9); }
 
-static json_t *fitting_counts_json(struct track_record record) {
+static json_t *fitting_counts_json(struct measured_accuracy record) {
     return json_pack("{s:i, s:i}", "verdicts", (int)record.verdicts, "right", (int)record.right);
 }
 
-static json_t *fitting_track_record_json(const struct fitting *fitting) {
+static json_t *fitting_measured_accuracy_json(const struct fitting *fitting) {
     json_t *json = fitting_counts_json(fitting->trial.all.record), *answers = json_object();
     for (uint32_t h = 0; h < fitting->cases.hypotheses; h++)
         MUST(json_object_set_new(answers, fitting->hypotheses[h],
@@ -41,10 +41,10 @@ json_t *fitting_terms_json(const struct fitting *fitting) {
                      "hypotheses", hypotheses, "strengths", strengths, "cap", fitting_nats(terms->cap), "rho",
                      (int)terms->rho_thousandths, "decide_at", fitting_nats(terms->decide_at), "min_margin",
                      (int)terms->min_margin, "min_support", (int)terms->min_support, "min_contributors",
-                     (int)terms->min_contributors, "track_record", fitting_track_record_json(fitting));
+                     (int)terms->min_contributors, "track_record", fitting_measured_accuracy_json(fitting));
 }
 
-static json_t *fitting_record_json(struct track_record record, size_t judged) {
+static json_t *fitting_record_json(struct measured_accuracy record, size_t judged) {
     return json_pack("{s:i, s:i, s:o, s:o, s:o, s:f}", "verdicts", (int)record.verdicts, "right", (int)record.right,
                      "decided", fitting_ratio(record.verdicts, (double)judged), "observed",
                      fitting_ratio(record.right, record.verdicts), "right_of_all",

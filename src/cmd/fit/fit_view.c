@@ -160,8 +160,8 @@ static void fit_view_answers(const json_t *outcomes) {
     (void)printf("A verdict carries the record of its own answer, which --min-accuracy judges:\n");
     for (size_t h = 0; h < json_array_size(outcomes); h++) {
         const json_t *outcome = json_array_get(outcomes, h);
-        struct track_record record = {(uint32_t)reply_whole(outcome, "verdicts"),
-                                      (uint32_t)reply_whole(outcome, "right")};
+        struct measured_accuracy record = {(uint32_t)reply_whole(outcome, "verdicts"),
+                                           (uint32_t)reply_whole(outcome, "right")};
         uint32_t thousandths = accuracy_bound(record) / (ACCURACY_ONE / 1000);
         (void)printf("  \"%s\": %u of %u, at least %u.%u %%\n", screen_name(reply_text(outcome, "hypothesis", "")),
                      record.right, record.verdicts, thousandths / 10, thousandths % 10);
@@ -211,7 +211,7 @@ static void fit_view_variants(const json_t *report, const char *name, const char
 void fitting_print(const json_t *report) {
     char sentence[ACCURACY_SENTENCE_BYTES];
     const json_t *judges = json_object_get(report, "judges"), *jury = json_object_get(report, "jury");
-    struct track_record record = {(uint32_t)reply_whole(jury, "verdicts"), (uint32_t)reply_whole(jury, "right")};
+    struct measured_accuracy record = {(uint32_t)reply_whole(jury, "verdicts"), (uint32_t)reply_whole(jury, "right")};
     size_t columns = fit_view_name_columns(judges);
     fit_view_head(report);
     fit_view_judges(judges, columns);

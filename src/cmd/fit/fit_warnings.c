@@ -17,7 +17,7 @@ static void fit_warn(json_t *warnings, json_t *sentence) {
 /* It is better if its bound is above what the commonest answer scores on the same subjects. */
 static void fit_warn_of_no_skill(const struct fitting *fitting, json_t *warnings) {
     const struct trial_result *trial = &fitting->trial;
-    struct track_record record = trial->all.record;
+    struct measured_accuracy record = trial->all.record;
     uint32_t commonest = 0;
     if ((uint64_t)accuracy_bound(record) * record.verdicts > (uint64_t)trial->usual * ACCURACY_ONE) return;
     for (uint32_t h = 0; h < fitting->cases.hypotheses; h++)

@@ -76,7 +76,7 @@ static void topic_print_terms(const json_t *topic) {
     (void)printf("  %s`credimus topic propose --help` explains the terms.\n",
                  is_list ? "" : "The window is how long the last members are waited for. ");
     if (strcmp(kind, "jury") == 0 && !case_view_is(topic))
-        (void)printf("  %s\n", accuracy_sentence(terms_view_track_record(topic), sentence));
+        (void)printf("  %s\n", accuracy_sentence(terms_view_measured_accuracy(topic), sentence));
     if (screen_cleaned(reply_text(topic, "warning", ""), warning, sizeof warning)[0] != '\0')
         (void)printf("  Warning: %s.\n", warning);
 }

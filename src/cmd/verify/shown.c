@@ -202,12 +202,12 @@ static void verify_add_number(json_t *json, const struct record_belief *belief) 
     MUST(json_object_set_new(json, "unit", json_string(shown_text(belief->about.unit, unit, sizeof unit))));
 }
 
-static json_t *shown_accuracy(struct track_record record) {
+static json_t *shown_accuracy(struct measured_accuracy record) {
     return record.verdicts > 0 ? json_real((double)accuracy_bound(record) / ACCURACY_ONE) : json_null();
 }
 
 static bool shown_rests_on_minority(const struct verify_result *result) {
-    return accuracy_rests_on_minority(verify_track_record(&result->belief), result->belief.support,
+    return accuracy_rests_on_minority(verify_measured_accuracy(&result->belief), result->belief.support,
                                       roster_heads(&result->roster));
 }
 
@@ -227,8 +227,8 @@ static void verify_print_json(const struct verify_result *result) {
     MUST(json_object_update_new(json, shown_belief(result)));
     verify_add_number(json, belief);
     MUST(json_object_set_new(json, "support", belief->has_terms ? json_integer(belief->support) : json_null()));
-    MUST(json_object_set_new(json, "accuracy", shown_accuracy(verify_track_record(belief))));
-    if (verify_track_record(belief).verdicts > 0)
+    MUST(json_object_set_new(json, "accuracy", shown_accuracy(verify_measured_accuracy(belief))));
+    if (verify_measured_accuracy(belief).verdicts > 0)
         MUST(json_object_set_new(json, "rests_on_minority", json_boolean(shown_rests_on_minority(result))));
     MUST(json_object_set_new(json, "disputed", json_boolean(belief->is_disputed)));
     shown_add_claim(json, result);
@@ -339,7 +339,8 @@ static void print_report(const struct verify_result *result) {
     shown_print_support(belief);
     print_standing(belief);
     shown_print_claim(result);
-    if (!belief->about.is_number) (void)printf("  %s\n", accuracy_sentence(verify_track_record(belief), sentence));
+    if (!belief->about.is_number)
+        (void)printf("  %s\n", accuracy_sentence(verify_measured_accuracy(belief), sentence));
     if (shown_rests_on_minority(result))
         (void)printf("  " ACCURACY_OF_MINORITY "\n", belief->support, roster_heads(&result->roster));
     signers_print(result);
@@ -442,8 +443,8 @@ static void shown_print_listed(const struct verify_result *result) {
                      members);
     print_standing(belief);
     shown_print_claim(result);
-    if (verify_track_record(belief).verdicts > 0)
-        (void)printf("  %s\n", accuracy_sentence(verify_track_record(belief), sentence));
+    if (verify_measured_accuracy(belief).verdicts > 0)
+        (void)printf("  %s\n", accuracy_sentence(verify_measured_accuracy(belief), sentence));
     signers_print(result);
 }
 

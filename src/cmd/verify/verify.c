@@ -258,7 +258,7 @@ static void verify_put_gap(const struct verify_result *result, const char *asked
 }
 
 static void verify_put_accuracy(const struct record_belief *belief, const char *asked, char *ret_text, size_t bytes) {
-    struct track_record record = verify_track_record(belief);
+    struct measured_accuracy record = verify_measured_accuracy(belief);
     if (belief->status != QUESTION_DECIDED)
         (void)snprintf(ret_text, bytes, "the question is %s, and only a verdict has an accuracy",
                        render_status_name(belief->status));

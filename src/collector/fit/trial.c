@@ -46,7 +46,7 @@ static struct cases trial_part(const struct cases *cases, const struct known_cas
 
 enum trial_obstacle trial_check(const struct cases *cases, const struct trial_plan *plan) {
     if (cases->count < TRIAL_CASES_MIN || cases->count - TRIAL_CASES_MIN < plan->held_out) return TRIAL_TOO_FEW;
-    if (cases->count > TRACK_RECORD_MAX) return TRIAL_TOO_MANY;
+    if (cases->count > ACCURACY_VERDICTS_MAX) return TRIAL_TOO_MANY;
     struct known_case *list = trial_shuffle(cases, plan->seed);
     struct cases fitted = trial_part(cases, list + plan->held_out, cases->count - plan->held_out);
     uint32_t classes = 0;
@@ -103,7 +103,7 @@ static void trial_learn(const struct cases *fitted, const struct trial_plan *pla
             ret_rules->commonest = h;
 }
 
-static void trial_count(struct track_record *record, uint32_t verdict, const struct known_case *one) {
+static void trial_count(struct measured_accuracy *record, uint32_t verdict, const struct known_case *one) {
     record->verdicts += verdict != CASE_NO_VOTE;
     record->right += verdict == one->truth;
 }

@@ -32,7 +32,7 @@ struct trial_plan {
 };
 
 struct trial_score {
-    struct track_record record;
+    struct measured_accuracy record;
     double claimed; /* the sum of the verdicts' probabilities */
 };
 
@@ -48,12 +48,12 @@ struct trial_result {
     size_t supported;                  /* verdicts that hold without any one judge's vote */
     size_t unturned;                   /* and whatever any one judge votes */
     /* Other rules, on the same cases. A tie is no verdict. */
-    struct track_record majority;
-    struct track_record best_judge;
-    struct track_record commonest;
+    struct measured_accuracy majority;
+    struct measured_accuracy best_judge;
+    struct measured_accuracy commonest;
     /* If the strongest judges that are fewer than a third always vote for the same wrong answer. */
-    struct track_record lied;
-    struct track_record lied_majority;
+    struct measured_accuracy lied;
+    struct measured_accuracy lied_majority;
     /* Cases in which that many judges, chosen anew for each, can bring about a wrong verdict; and those of them in which the
      * others' votes alone would not lead to it. Where judges abstain or there are more than two answers, these are lower bounds. */
     size_t worst_wrong;

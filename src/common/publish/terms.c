@@ -55,9 +55,9 @@ void terms_render(struct text *text, const struct terms *terms, uint32_t hypothe
     terms_render_amount(text, "min_contributors", terms->min_contributors, 0);
     terms_render_amount(text, "window", (int64_t)num_min_u64(terms->window_us, INT64_MAX), TERMS_SECOND_DECIMALS);
     terms_render_amount(text, "deadline", (int64_t)num_min_u64(terms->deadline_us, INT64_MAX), TERMS_SECOND_DECIMALS);
-    if (terms->track_record.verdicts > 0)
+    if (terms->accuracy.verdicts > 0)
         text_format(text, ", \"track_record\": {\"verdicts\": %" PRIu32 ", \"right\": %" PRIu32 "}",
-                    terms->track_record.verdicts, terms->track_record.right);
+                    terms->accuracy.verdicts, terms->accuracy.right);
     if (terms->one_in > 0)
         text_format(text, ", \"one_in\": %" PRIu32 ", \"by_class\": %s", terms->one_in,
                     terms->is_by_class ? "true" : "false");

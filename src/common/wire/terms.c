@@ -17,7 +17,7 @@ static bool terms_amount_valid(int64_t amount, int64_t least) {
 
 static bool terms_lack_pooling(const struct terms *terms) {
     return terms->cap == 0 && terms->rho_thousandths == 0 && terms->min_margin == 0 && terms->min_support == 0 &&
-           terms->track_record.verdicts == 0 && !terms->is_first_pool;
+           terms->accuracy.verdicts == 0 && !terms->is_first_pool;
 }
 
 static bool terms_suit_trimming(const struct terms *terms) {
@@ -40,19 +40,19 @@ enum status terms_valid(const struct terms *terms, enum question_mode mode, uint
         return STATUS_BAD_VALUE;
     if (!terms_amount_valid(terms->decide_at, 1)) return STATUS_BAD_VALUE;
     if (terms->min_margin > MEMBERS_MAX || terms->min_support > MEMBERS_MAX) return STATUS_BAD_VALUE;
-    if (terms->track_record.verdicts > TRACK_RECORD_MAX || terms->track_record.right > terms->track_record.verdicts)
+    if (terms->accuracy.verdicts > ACCURACY_VERDICTS_MAX || terms->accuracy.right > terms->accuracy.verdicts)
         return STATUS_BAD_VALUE;
     return terms->rho_thousandths <= 1000 && terms->min_contributors <= MEMBERS_MAX ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-static void terms_put_counts(struct writer *writer, struct track_record record) {
+static void terms_put_counts(struct writer *writer, struct measured_accuracy record) {
     cbor_put_array(writer, 2);
     cbor_put_uint(writer, record.verdicts);
     cbor_put_uint(writer, record.right);
 }
 
 void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypotheses_count) {
-    bool has_last = terms->track_record.verdicts > 0 || terms->is_first_pool;
+    bool has_last = terms->accuracy.verdicts > 0 || terms->is_first_pool;
     cbor_put_array(writer, terms->one_in > 0 ? TERMS_ODDS_FIELDS : has_last ? TERMS_FIELDS + 1 : TERMS_FIELDS);
     cbor_put_array(writer, hypotheses_count);
     for (uint32_t i = 0; i < hypotheses_count; i++) cbor_put_int(writer, terms->prior[i]);
@@ -65,26 +65,26 @@ void terms_put(struct writer *writer, const struct terms *terms, uint32_t hypoth
     cbor_put_uint(writer, terms->window_us);
     cbor_put_uint(writer, terms->deadline_us);
     if (terms->is_first_pool) cbor_put_uint(writer, 1);
-    if (!terms->is_first_pool && terms->track_record.verdicts > 0) terms_put_counts(writer, terms->track_record);
+    if (!terms->is_first_pool && terms->accuracy.verdicts > 0) terms_put_counts(writer, terms->accuracy);
     if (terms->one_in == 0) return;
     cbor_put_uint(writer, terms->one_in);
     cbor_put_uint(writer, terms->is_by_class);
 }
 
-static enum status terms_take_counts(struct reader *reader, struct track_record *ret_record) {
+static enum status terms_take_counts(struct reader *reader, struct measured_accuracy *ret_record) {
     TRY(cbor_take_array_exactly(reader, 2));
     TRY(field_take_u32(reader, UINT32_MAX, &ret_record->verdicts));
     return field_take_u32(reader, UINT32_MAX, &ret_record->right);
 }
 
-static enum status terms_take_track_record(struct reader *reader, struct track_record *ret_record) {
+static enum status terms_take_measured_accuracy(struct reader *reader, struct measured_accuracy *ret_record) {
     TRY(terms_take_counts(reader, ret_record));
     return ret_record->verdicts > 0 ? STATUS_OK : STATUS_NOT_CANONICAL;
 }
 
 static enum status terms_take_last(struct reader *reader, struct terms *ret_terms) {
     uint64_t mark;
-    if (cbor_next_is_array(reader)) return terms_take_track_record(reader, &ret_terms->track_record);
+    if (cbor_next_is_array(reader)) return terms_take_measured_accuracy(reader, &ret_terms->accuracy);
     TRY(cbor_take_uint(reader, &mark));
     ret_terms->is_first_pool = true;
     return mark == 1 ? STATUS_OK : STATUS_BAD_VALUE;
@@ -183,7 +183,7 @@ static bool jury_answers_add_up(const struct topic_terms *terms) {
         verdicts += terms->jury.answers[j].verdicts;
         right += terms->jury.answers[j].right;
     }
-    return verdicts > 0 && verdicts == terms->terms.track_record.verdicts && right == terms->terms.track_record.right;
+    return verdicts > 0 && verdicts == terms->terms.accuracy.verdicts && right == terms->terms.accuracy.right;
 }
 
 void jury_answers_put(struct writer *writer, const struct topic_terms *terms) {

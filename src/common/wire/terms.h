@@ -39,11 +39,11 @@ enum marking { MARKING_GREEN, MARKING_AMBER, MARKING_AMBER_STRICT, MARKING_RED, 
 extern const char *const marking_names[MARKINGS + 1];
 
 /* How verdicts under some terms fared on known answers that were not used to choose the terms. All zeros: unmeasured. */
-struct track_record {
-    uint32_t verdicts; /* up to TRACK_RECORD_MAX */
+struct measured_accuracy {
+    uint32_t verdicts; /* up to ACCURACY_VERDICTS_MAX */
     uint32_t right;
 };
-enum { TRACK_RECORD_MAX = 1000000 };
+enum { ACCURACY_VERDICTS_MAX = 1000000 };
 
 /* Units and ranges are those of an ask (wire/item.h). */
 struct terms {
@@ -56,8 +56,8 @@ struct terms {
     uint32_t min_contributors; /* 0: a quorum. Outside topics, that or TERMS_ALL_MEMBERS. */
     uint64_t window_us;
     uint64_t deadline_us;
-    struct track_record track_record; /* only a jury has one */
-    bool is_first_pool;               /* as in an ask; never with a track record, or in a topic */
+    struct measured_accuracy accuracy; /* only a jury has one */
+    bool is_first_pool;                /* as in an ask; never with a track record, or in a topic */
     /* Of a calibrated jury (belief/juries/conformal_jury.h); otherwise 0. Its other terms are 0, except for the window. */
     uint32_t one_in;
     bool is_by_class; /* its members measure their odds within each true class */
@@ -92,7 +92,7 @@ struct jury_terms {
     struct slice strengths;
     /* From RULES_ANSWER_RECORDS on: the track record by the answer that was given. They add up to that of the terms. All
      * zeros: only the sum is known. topic_terms_put leaves them out. */
-    struct track_record answers[JURY_HYPOTHESES_MAX];
+    struct measured_accuracy answers[JURY_HYPOTHESES_MAX];
     /* From RULES_DOCKETS on, a calibrated jury's timing, which topic_terms_put leaves out too. */
     uint64_t
         deadline_us; /* a case is sealed this long after it has begun, at the latest; 0: never without its quorum */
@@ -158,8 +158,8 @@ const char *topic_kind_name(enum question_mode mode);
 
 bool jury_has_answers(const struct topic_terms *terms);
 /* The track record that a verdict for this hypothesis carries. */
-static inline struct track_record jury_record_of(const struct topic_terms *terms, uint32_t hypothesis) {
-    return jury_has_answers(terms) ? terms->jury.answers[hypothesis] : terms->terms.track_record;
+static inline struct measured_accuracy jury_record_of(const struct topic_terms *terms, uint32_t hypothesis) {
+    return jury_has_answers(terms) ? terms->jury.answers[hypothesis] : terms->terms.accuracy;
 }
 void jury_answers_put(struct writer *writer, const struct topic_terms *terms);
 /* Into terms that were taken. STATUS_BAD_VALUE unless they are a jury's, and the records add up to theirs. */

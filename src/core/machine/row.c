@@ -593,7 +593,7 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
     ret_belief->topic = topic->name;
     for (uint32_t j = 0; j < terms->hypotheses_count; j++) ret_belief->hypotheses[j] = terms->hypotheses[j];
     if (row->belief_bytes > 0) MUST(row_unpack(row_packed(row), ret_belief, ret_extra));
-    if (topic_is_jury(terms)) ret_belief->terms.track_record = jury_record_of(terms, ret_belief->top);
+    if (topic_is_jury(terms)) ret_belief->terms.accuracy = jury_record_of(terms, ret_belief->top);
 }
 
 bool row_ratios(const struct row *row, struct writer *writer) {

@@ -41,7 +41,7 @@ static bool round_warns_of_strengths(const struct roster *roster, const struct t
 }
 
 static bool round_warns_of_record(uint32_t rules, const struct topic_terms *terms, struct refusal *ret_warning) {
-    if (terms->terms.track_record.verdicts == 0 || jury_has_answers(terms)) return false;
+    if (terms->terms.accuracy.verdicts == 0 || jury_has_answers(terms)) return false;
     (void)refusal_say(ret_warning, STATUS_BAD_VALUE,
                       "the track record counts all answers together, and may flatter a rare one; %s",
                       rules >= RULES_ANSWER_RECORDS ? "propose terms from `credimus fit` again, to get one for each"

@@ -20,11 +20,11 @@ struct topic_strength {
 
 struct topic_answer {
     struct slice hypothesis;
-    struct track_record record;
+    struct measured_accuracy record;
 };
 
 struct topic_records {
-    struct track_record all; /* first, so that the readers of counts take either */
+    struct measured_accuracy all; /* first, so that the readers of counts take either */
     uint32_t count;
     struct topic_answer answers[JURY_HYPOTHESES_MAX];
 };
@@ -188,11 +188,11 @@ static enum status topic_take_strengths(struct json *json, void *form) {
 }
 
 static enum status topic_take_verdicts(struct json *json, void *record) {
-    return topic_take_count(json, 0, TRACK_RECORD_MAX, &((struct track_record *)record)->verdicts);
+    return topic_take_count(json, 0, ACCURACY_VERDICTS_MAX, &((struct measured_accuracy *)record)->verdicts);
 }
 
 static enum status topic_take_right(struct json *json, void *record) {
-    return topic_take_count(json, 0, TRACK_RECORD_MAX, &((struct track_record *)record)->right);
+    return topic_take_count(json, 0, ACCURACY_VERDICTS_MAX, &((struct measured_accuracy *)record)->right);
 }
 
 static enum status topic_take_by_answer(struct json *json, void *context) {
@@ -214,12 +214,12 @@ static enum status topic_take_by_answer(struct json *json, void *context) {
     return json_take_mark(json, '}');
 }
 
-static enum status topic_take_track_record(struct json *json, void *form) {
+static enum status topic_take_measured_accuracy(struct json *json, void *form) {
     static const struct json_field fields[] = {{"verdicts", topic_take_verdicts, true, NULL},
                                                {"right", topic_take_right, true, NULL},
                                                {"by_answer", topic_take_by_answer, false, NULL}};
     struct topic_records *records = &((struct topic_form *)form)->records;
-    struct track_record *record = &topic_form_terms(form)->track_record;
+    struct measured_accuracy *record = &topic_form_terms(form)->accuracy;
     struct refusal refusal;
     uint32_t present;
     TRY(json_take_object(json, fields, sizeof fields / sizeof *fields, records, &present, &refusal));
@@ -276,7 +276,7 @@ enum {
     TOPIC_HAS_STRENGTHS = 128,
     TOPIC_HAS_TOLERANCE = 256,
     TOPIC_HAS_RELATIVE = 512,
-    TOPIC_HAS_TRACK_RECORD = 1024,
+    TOPIC_HAS_ACCURACY = 1024,
     TOPIC_HAS_WITNESSES = 2048,
     TOPIC_HAS_LIST_TERMS = TOPIC_HAS_WITNESSES | 4096 | 8192,
     TOPIC_HAS_MIN_SUPPORT = 16384,
@@ -312,7 +312,7 @@ enum {
     X("tolerance", topic_take_tolerance, TOPIC_OF_SERIES, 0, 0, "expected a number above 0")                         \
     X("relative_tolerance", topic_take_relative, TOPIC_OF_SERIES, TOPIC_AT(series.relative),                         \
       "expected a number from 0 to 1, with at most 6 decimals")                                                      \
-    X("track_record", topic_take_track_record, TOPIC_OF_JURY, TOPIC_AT(terms.track_record),                          \
+    X("track_record", topic_take_measured_accuracy, TOPIC_OF_JURY, TOPIC_AT(terms.accuracy),                         \
       "expected the counts verdicts and right, and maybe by_answer")                                                 \
     X("witnesses", topic_take_witnesses, TOPIC_OF_LIST, TOPIC_AT(list.witnesses),                                    \
       "expected auto, or a number of members from 1 to 256")                                                         \
@@ -464,8 +464,8 @@ static enum status topic_overlay(const struct topic_form *form, uint32_t present
         if (!(topic_places[i].kinds >> terms->mode & 1))
             return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: a %s has no such term", topic_fields[i].name,
                                topic_kind_name(terms->mode));
-        if (topic_places[i].kinds & TOPIC_DECIDES && !(present & TOPIC_HAS_TRACK_RECORD))
-            terms->terms.track_record = (struct track_record){0};
+        if (topic_places[i].kinds & TOPIC_DECIDES && !(present & TOPIC_HAS_ACCURACY))
+            terms->terms.accuracy = (struct measured_accuracy){0};
         if ((topic_places[i].kinds & TOPIC_ARITHMETIC) == TOPIC_ARITHMETIC && !(present & TOPIC_HAS_WITNESSES))
             terms->list.witnesses = WITNESSES_BY_TERMS;
         memcpy((uint8_t *)terms + topic_places[i].at, (const uint8_t *)&form->given + topic_places[i].at,
@@ -495,7 +495,7 @@ static enum status topic_set_odds(uint32_t present, uint32_t rules, struct topic
                            "one_in: a calibrated jury needs rules %d, to which the members can vote to move",
                            RULES_CALIBRATED);
     for (uint32_t i = 0; i < TOPIC_FIELDS_COUNT; i++)
-        if (present >> i & 1 && (topic_places[i].kinds & TOPIC_DECIDES || 1u << i == TOPIC_HAS_TRACK_RECORD))
+        if (present >> i & 1 && (topic_places[i].kinds & TOPIC_DECIDES || 1u << i == TOPIC_HAS_ACCURACY))
             return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                                "%s: a calibrated jury has no such term, since its ballots' odds decide",
                                topic_fields[i].name);
@@ -573,7 +573,7 @@ static enum status topic_set_terms(struct topic_form *form, uint32_t present, co
     TRY(check_form_set_checkers(&form->checkers, roster, is_new, scratch, terms, ret_refusal));
     TRY(topic_check_list_terms(present, &terms->list, roster, ret_refusal));
     if (present & TOPIC_HAS_STRENGTHS) TRY(topic_set_strengths(form, roster, scratch, &terms->jury, ret_refusal));
-    if (present & TOPIC_HAS_TRACK_RECORD || terms->terms.track_record.verdicts == 0)
+    if (present & TOPIC_HAS_ACCURACY || terms->terms.accuracy.verdicts == 0)
         TRY(topic_set_answers(&form->records, roster->rules, terms, ret_refusal));
     return topic_check_terms(form, present, terms, ret_refusal);
 }

@@ -99,8 +99,8 @@ static void library_fill_terms(struct credimus_terms *to, const struct terms *te
         .min_margin = terms->min_margin,
         .min_support = terms->min_support,
         .min_contributors = terms->min_contributors,
-        .track_verdicts = terms->track_record.verdicts,
-        .track_right = terms->track_record.right,
+        .track_verdicts = terms->accuracy.verdicts,
+        .track_right = terms->accuracy.right,
     };
     memcpy(to->prior, terms->prior, sizeof to->prior);
 }
@@ -115,7 +115,7 @@ static void library_fill_claim(struct credimus_claim *claim, const struct judgin
         .has_terms = result->has_topic || result->belief.has_terms,
         .support = result->belief.support,
         .is_disputed = result->belief.is_disputed,
-        .accuracy = accuracy_bound(verify_track_record(&result->belief)),
+        .accuracy = accuracy_bound(verify_measured_accuracy(&result->belief)),
     };
     verify_fill_belief(&claim->belief, judging);
     library_copy_text(claim->topic, sizeof claim->topic, result->topic_name);

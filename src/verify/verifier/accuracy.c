@@ -9,11 +9,11 @@
 
 /* No sum exceeds 2^85, and no factor 2^40. */
 #define ACCURACY_TERM_ONE ((uint128)1 << 60)
-_Static_assert(TRACK_RECORD_MAX < 1 << 20 && ACCURACY_ONE < 1 << 20, "a term times its factor fits 128 bits");
+_Static_assert(ACCURACY_VERDICTS_MAX < 1 << 20 && ACCURACY_ONE < 1 << 20, "a term times its factor fits 128 bits");
 enum { ACCURACY_TERM_SMALL = 4096, ACCURACY_RISK_ONE_IN = 20 };
 
 /* The terms from `right` on, rounded up. They fall, so once they are small the last stands for all the rest. */
-static uint128 accuracy_tail(struct track_record record, uint64_t p) {
+static uint128 accuracy_tail(struct measured_accuracy record, uint64_t p) {
     uint128 term = ACCURACY_TERM_ONE, sum = term;
     uint64_t n = record.verdicts, i = record.right;
     for (; i < n && term >= ACCURACY_TERM_SMALL; i++) {
@@ -25,7 +25,7 @@ static uint128 accuracy_tail(struct track_record record, uint64_t p) {
 }
 
 /* For 0 < p < right / verdicts. */
-static bool accuracy_reaches(struct track_record record, uint64_t p, uint32_t risk_one_in) {
+static bool accuracy_reaches(struct measured_accuracy record, uint64_t p, uint32_t risk_one_in) {
     uint128 wanted = (risk_one_in - 1) * accuracy_tail(record, p), term = ACCURACY_TERM_ONE, sum = 0;
     for (uint64_t i = record.right; i > 0 && term > 0 && sum < wanted; i--) {
         term = term * i * (ACCURACY_ONE - p) / ((uint128)(record.verdicts - i + 1) * p);
@@ -34,10 +34,10 @@ static bool accuracy_reaches(struct track_record record, uint64_t p, uint32_t ri
     return sum >= wanted;
 }
 
-uint32_t accuracy_bound(struct track_record record) { return accuracy_bound_at(record, ACCURACY_RISK_ONE_IN); }
+uint32_t accuracy_bound(struct measured_accuracy record) { return accuracy_bound_at(record, ACCURACY_RISK_ONE_IN); }
 
-uint32_t accuracy_bound_at(struct track_record record, uint32_t risk_one_in) {
-    CHECK(record.right <= record.verdicts && record.verdicts <= TRACK_RECORD_MAX);
+uint32_t accuracy_bound_at(struct measured_accuracy record, uint32_t risk_one_in) {
+    CHECK(record.right <= record.verdicts && record.verdicts <= ACCURACY_VERDICTS_MAX);
     if (record.right == 0) return 0;
     uint32_t low = 0, beyond = (uint32_t)((uint64_t)record.right * ACCURACY_ONE / record.verdicts);
     while (low + 1 < beyond) {
@@ -55,7 +55,7 @@ enum status accuracy_parse(struct slice text, uint32_t *ret_accuracy) {
     return STATUS_OK;
 }
 
-const char *accuracy_sentence(struct track_record record, char buffer[ACCURACY_SENTENCE_BYTES]) {
+const char *accuracy_sentence(struct measured_accuracy record, char buffer[ACCURACY_SENTENCE_BYTES]) {
     if (record.verdicts == 0)
         return "Not measured: the probability takes the members' word, and may miss errors that they share.";
     uint32_t thousandths = accuracy_bound(record) / (ACCURACY_ONE / 1000);

@@ -10,17 +10,17 @@
 enum { ACCURACY_ONE = 1000000, ACCURACY_SCALE = 6 };
 
 /* The bound, rounded down; 0 without a record. The record must be valid (terms_valid). */
-uint32_t accuracy_bound(struct track_record record);
+uint32_t accuracy_bound(struct measured_accuracy record);
 /* The bound that is too high in 1 of so many records, up to 10,000. */
-uint32_t accuracy_bound_at(struct track_record record, uint32_t risk_one_in);
+uint32_t accuracy_bound_at(struct measured_accuracy record, uint32_t risk_one_in);
 /* Parses a decimal from 0 to 1 with at most ACCURACY_SCALE places. */
 enum status accuracy_parse(struct slice text, uint32_t *ret_accuracy) MUST_USE;
 
 /* What a probability under terms with this record is worth, as whole sentences. Returns static text or `buffer`. */
 enum { ACCURACY_SENTENCE_BYTES = 160 };
-const char *accuracy_sentence(struct track_record record, char buffer[ACCURACY_SENTENCE_BYTES]);
+const char *accuracy_sentence(struct measured_accuracy record, char buffer[ACCURACY_SENTENCE_BYTES]);
 /* A record counts honest votes. True if the verdict falls without the votes of fewer than a third of the members. */
-static inline bool accuracy_rests_on_minority(struct track_record record, uint32_t support, uint32_t members) {
+static inline bool accuracy_rests_on_minority(struct measured_accuracy record, uint32_t support, uint32_t members) {
     return record.verdicts > 0 && support > 0 && 3 * (uint64_t)support < members;
 }
 /* What then follows the record, for printf with the support and the members. */

@@ -8,7 +8,7 @@ enum { FINDING_FALSE_ALARM = 100, FINDING_INTERVAL_END = 40 };
 _Static_assert((int)ACCURACY_ONE == (int)CHECK_ONE, "both are millionths");
 
 static uint32_t finding_least_share(uint32_t count, uint32_t cases, uint32_t risk_one_in) {
-    return accuracy_bound_at((struct track_record){cases, count}, risk_one_in);
+    return accuracy_bound_at((struct measured_accuracy){cases, count}, risk_one_in);
 }
 
 /* The risk is shared among all tests. */

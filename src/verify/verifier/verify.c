@@ -496,7 +496,7 @@ static enum status step_support(struct inquiry *inquiry) {
 
 static enum status step_accuracy(struct inquiry *inquiry) {
     uint32_t least = inquiry->policy->min_accuracy;
-    bool is_enough = least == 0 || accuracy_bound(verify_track_record(&inquiry->result.belief)) >= least;
+    bool is_enough = least == 0 || accuracy_bound(verify_measured_accuracy(&inquiry->result.belief)) >= least;
     return is_enough ? STATUS_OK : STATUS_WRONG_OUTCOME;
 }
 

@@ -194,8 +194,8 @@ static inline uint32_t verify_withstands(const struct verify_result *result) {
 }
 
 /* A track record counts verdicts, so it says nothing about a belief that has none. */
-static inline struct track_record verify_track_record(const struct record_belief *belief) {
-    return belief->status == QUESTION_DECIDED ? belief->terms.track_record : (struct track_record){0};
+static inline struct measured_accuracy verify_measured_accuracy(const struct record_belief *belief) {
+    return belief->status == QUESTION_DECIDED ? belief->terms.accuracy : (struct measured_accuracy){0};
 }
 
 /* Verifies a certificate file. `genesis` must have passed genesis_read or genesis_valid. `scratch` is that of

@@ -154,7 +154,7 @@ static void new_terms_never_reach_a_sealed_round(void **state) {
     for (uint32_t m = 0; m < 4; m++) assert_int_equal(rounds_vote(&stage, m, 0), STATUS_OK);
     assert_int_equal(stage_say(&stage, 0, rounds_proposal(MODE_PANEL, true), NULL), STATUS_CONFLICT);
     assert_int_equal(stage_say(&stage, 0, rounds_proposal(MODE_POOL, false), NULL), STATUS_CONFLICT);
-    proposal.topic.terms.terms.track_record = (struct track_record){100, 99};
+    proposal.topic.terms.terms.accuracy = (struct measured_accuracy){100, 99};
     rounds_adopt(&stage, proposal);
     assert_int_equal(machine_subjects_count(machine_of(&stage)), 0);
     assert_int_equal(world_count_leaves(stage.world, RECORD_VERDICT, NULL), 1);
@@ -298,9 +298,9 @@ static void the_newest_tombstones_stay_also_through_a_snapshot(void **state) {
 
 static void a_verdict_carries_the_record_of_its_own_answer(void **state) {
     struct item proposal = rounds_proposal(MODE_PANEL, false);
-    const struct track_record answers[] = {{58, 20}, {342, 337}};
+    const struct measured_accuracy answers[] = {{58, 20}, {342, 337}};
     (void)state;
-    proposal.topic.terms.terms.track_record = (struct track_record){400, 357};
+    proposal.topic.terms.terms.accuracy = (struct measured_accuracy){400, 357};
     memcpy(proposal.topic.terms.jury.answers, answers, sizeof answers);
     assert_int_equal(item_rules(&proposal), RULES_ANSWER_RECORDS);
     for (uint32_t vote = 0; vote < 2; vote++) {
@@ -309,7 +309,7 @@ static void a_verdict_carries_the_record_of_its_own_answer(void **state) {
         for (uint32_t m = 0; m < 4; m++)
             assert_int_equal(rounds_vote(&stage, m, m == 0 ? 1 - vote : vote), STATUS_OK);
         const struct record_belief belief = rounds_verdict(&stage);
-        assert_memory_equal(&belief.terms.track_record, &answers[vote], sizeof *answers);
+        assert_memory_equal(&belief.terms.accuracy, &answers[vote], sizeof *answers);
         stage_check_snapshot(&stage, 0);
         stage_end(&stage);
     }

@@ -14,7 +14,7 @@ static double accuracy_test_chance(uint32_t n, uint32_t i, double p) {
 }
 
 /* P(X >= right), for a p below right / verdicts. */
-static double accuracy_test_tail(struct track_record record, uint32_t millionths) {
+static double accuracy_test_tail(struct measured_accuracy record, uint32_t millionths) {
     double sum = 0, term = 1;
     for (uint32_t i = record.right; millionths > 0 && i <= record.verdicts && term > 1e-18; i++)
         sum += term = accuracy_test_chance(record.verdicts, i, millionths / 1e6);
@@ -25,8 +25,8 @@ static void the_bound_is_the_last_millionth_with_a_tail_of_a_twentieth(void **st
     (void)state;
     struct prng prng = sample_prng();
     for (int run = 0; run < 600; run++) {
-        uint32_t most = run % 20 == 0 ? TRACK_RECORD_MAX : 400;
-        struct track_record record = {.verdicts = run < 60 ? most : (uint32_t)prng_between(&prng, 1, most)};
+        uint32_t most = run % 20 == 0 ? ACCURACY_VERDICTS_MAX : 400;
+        struct measured_accuracy record = {.verdicts = run < 60 ? most : (uint32_t)prng_between(&prng, 1, most)};
         uint32_t rights[] = {(uint32_t)prng_between(&prng, 1, record.verdicts), record.verdicts, 1};
         record.right = rights[run % 3];
         uint32_t bound = accuracy_bound(record);
@@ -40,7 +40,8 @@ static void the_bound_exceeds_the_true_accuracy_at_most_one_time_in_twenty(void 
     for (uint32_t verdicts = 1; verdicts <= 300; verdicts += 13)
         for (uint32_t truth = 500000; truth < ACCURACY_ONE; truth += 17000) {
             double misled = 0;
-            for (uint32_t right = verdicts; accuracy_bound((struct track_record){verdicts, right}) > truth; right--)
+            for (uint32_t right = verdicts; accuracy_bound((struct measured_accuracy){verdicts, right}) > truth;
+                 right--)
                 misled += accuracy_test_chance(verdicts, right, truth / 1e6);
             assert_true(misled <= 0.05);
         }
@@ -49,12 +50,13 @@ static void the_bound_exceeds_the_true_accuracy_at_most_one_time_in_twenty(void 
 static void sentences_round_down_and_admit_what_is_not_measured(void **state) {
     (void)state;
     char buffer[ACCURACY_SENTENCE_BYTES];
-    assert_string_equal(accuracy_sentence((struct track_record){140, 124}, buffer),
+    assert_string_equal(accuracy_sentence((struct measured_accuracy){140, 124}, buffer),
                         "Track record: of 140 such verdicts, 124 were right: at least 83.1 %, with 95 % confidence.");
     assert_non_null(
-        strstr(accuracy_sentence((struct track_record){TRACK_RECORD_MAX, TRACK_RECORD_MAX}, buffer), "99.9 %"));
-    assert_non_null(strstr(accuracy_sentence((struct track_record){9, 0}, buffer), "at least 0.0 %"));
-    assert_non_null(strstr(accuracy_sentence((struct track_record){0, 0}, buffer),
+        strstr(accuracy_sentence((struct measured_accuracy){ACCURACY_VERDICTS_MAX, ACCURACY_VERDICTS_MAX}, buffer),
+               "99.9 %"));
+    assert_non_null(strstr(accuracy_sentence((struct measured_accuracy){9, 0}, buffer), "at least 0.0 %"));
+    assert_non_null(strstr(accuracy_sentence((struct measured_accuracy){0, 0}, buffer),
                            "takes the members' word, and may miss errors"));
 }
 

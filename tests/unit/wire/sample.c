@@ -227,10 +227,10 @@ static void sample_topic(struct prng *prng, struct item_topic *ret_topic) {
         terms->jury = (struct jury_terms){.is_secret = prng_chance(prng, 1, 2),
                                           .strengths_count = 2,
                                           .strengths = slice_of(strengths, sizeof strengths)};
-        if (prng_chance(prng, 1, 2)) terms->terms.track_record = (struct track_record){140, 124};
-        if (terms->terms.track_record.verdicts > 0 && prng_chance(prng, 1, 2))
-            memcpy(terms->jury.answers, (struct track_record[]){{100, 90}, {40, 34}},
-                   2 * sizeof(struct track_record));
+        if (prng_chance(prng, 1, 2)) terms->terms.accuracy = (struct measured_accuracy){140, 124};
+        if (terms->terms.accuracy.verdicts > 0 && prng_chance(prng, 1, 2))
+            memcpy(terms->jury.answers, (struct measured_accuracy[]){{100, 90}, {40, 34}},
+                   2 * sizeof(struct measured_accuracy));
     }
     if (topic_is_series(terms)) terms->series.relative = (uint32_t)prng_below(prng, SERIES_RELATIVE_ONE);
     ret_topic->terms.marking = (enum marking)prng_below(prng, MARKINGS);

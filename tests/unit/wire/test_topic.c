@@ -118,10 +118,10 @@ static void the_largest_topic_fits_its_bound_and_more_later_bytes_are_refused(vo
     (void)state;
     topic.terms =
         (struct topic_terms){.hypotheses_count = HYPOTHESES_MAX, .mode = MODE_POOL, .lifetime_us = UINT64_MAX};
-    topic.terms.terms =
-        (struct terms){{0},         most,        most,       1000,       MEMBERS_MAX,
-                       MEMBERS_MAX, MEMBERS_MAX, UINT64_MAX, UINT64_MAX, {TRACK_RECORD_MAX, TRACK_RECORD_MAX},
-                       false,       0,           false};
+    topic.terms.terms = (struct terms){
+        {0},         most,        most,       1000,       MEMBERS_MAX,
+        MEMBERS_MAX, MEMBERS_MAX, UINT64_MAX, UINT64_MAX, {ACCURACY_VERDICTS_MAX, ACCURACY_VERDICTS_MAX},
+        false,       0,           false};
     memset(texts, 'a', sizeof texts);
     for (uint32_t i = 0; i < HYPOTHESES_MAX; i++) {
         texts[i][i] = 'b';

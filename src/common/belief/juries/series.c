@@ -6,7 +6,7 @@
 enum status series_check(const struct topic_terms *terms) {
     const struct terms *own = &terms->terms;
     if (!topic_is_series(terms) || own->cap != series_cap(own->decide_at)) return STATUS_BAD_VALUE;
-    if (own->rho_thousandths > 0 || own->deadline_us > 0 || own->track_record.verdicts > 0) return STATUS_BAD_VALUE;
+    if (own->rho_thousandths > 0 || own->deadline_us > 0 || own->accuracy.verdicts > 0) return STATUS_BAD_VALUE;
     if (terms->lifetime_us == 0 || terms->lifetime_us > QUESTION_DURATION_MAX_US) return STATUS_BAD_VALUE;
     return own->window_us > 0 && own->window_us <= QUESTION_DURATION_MAX_US ? STATUS_OK : STATUS_BAD_VALUE;
 }

@@ -30,7 +30,7 @@ static struct question_parameters listing_parameters(const struct topic_terms *t
 
 enum status listing_check(const struct topic_terms *terms) {
     if (terms->mode != MODE_POOL || terms->lifetime_us == 0) return STATUS_BAD_VALUE;
-    if (terms->terms.window_us > 0 || terms->terms.deadline_us > 0 || terms->terms.track_record.verdicts > 0)
+    if (terms->terms.window_us > 0 || terms->terms.deadline_us > 0 || terms->terms.accuracy.verdicts > 0)
         return STATUS_BAD_VALUE;
     struct question_parameters parameters = listing_parameters(terms);
     return question_parameters_check(&parameters);

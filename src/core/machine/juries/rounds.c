@@ -165,7 +165,7 @@ bool rounds_evaluate(const struct machine *machine, const struct row *row, const
     entry_fill_result(&machine->setting, &result, belief);
     belief->support = result.support;
     belief->items = row->reports;
-    if (topic_is_jury(terms)) belief->terms.track_record = jury_record_of(terms, result.top);
+    if (topic_is_jury(terms)) belief->terms.accuracy = jury_record_of(terms, result.top);
     if (!result.decided || machine->setting.rules < RULES_ONE_VERDICT) return result.decided;
     return topic_is_series(terms) ? backing_of_value(&context, &round.heard, round.values, belief->tolerance, &result)
                                   : backing_of_verdict(&context, strengths, round.values, &result);
