@@ -85,6 +85,11 @@ static void print_reveal(FILE *out, const struct item *item) {
     }
 }
 
+static const char *describe_truth_kind(const struct item_truth *truth) {
+    if (truth->value < TRUTH_UNKNOWN) return truth->value == TRUTH_DRAWN ? "drawn" : "passed_over";
+    return truth->is_correction ? "correction" : "truth";
+}
+
 static void describe_print_answer(FILE *out, const struct item *item) {
     char hex[2 * HASH_BYTES + 1];
     bytes_to_hex(item->answer.digest.bytes, HASH_BYTES, hex);
@@ -161,6 +166,10 @@ void describe_print_item(FILE *out, uint32_t member, const struct item *item, st
                       (unsigned long long)item->check.number);
         describe_print_text(out, item->check.topic);
         break;
+    case ITEM_TRUTH:
+        print_about(out, describe_truth_kind(&item->truth), &item->truth.question, slice_of("", 0));
+        if (item->truth.value >= 0) (void)fprintf(out, ": hypothesis %d is true", (int)item->truth.value + 1);
+        break;
     case ITEM_TOPIC:
         (void)fputs(item->topic.is_end ? "proposes to end topic " : "proposes terms for topic ", out);
         describe_print_text(out, item->topic.name);
@@ -235,6 +244,12 @@ static json_t *reveal_json(const struct item *item) {
     return json;
 }
 
+static json_t *describe_truth_json(const struct item_truth *truth) {
+    json_t *json = about_json(describe_truth_kind(truth), &truth->question);
+    MUST(json_object_set_new(json, "hypothesis", truth->value >= 0 ? json_integer(truth->value) : json_null()));
+    return json;
+}
+
 static json_t *describe_answer_json(const struct item *item) {
     char hex[2 * HASH_BYTES + 1];
     bytes_to_hex(item->answer.digest.bytes, HASH_BYTES, hex);
@@ -291,6 +306,7 @@ static json_t *item_json(uint32_t member, const struct item *item, struct slice 
         return json_pack("{s:s, s:o, s:I, s:s}", "kind", "spot_check", "topic", text_json(item->check.topic),
                          "number", (json_int_t)text_readable(item->check.number), "step",
                          check_step_name(item->check.step));
+    case ITEM_TRUTH: return describe_truth_json(&item->truth);
     case ITEM_TOPIC:
         return json_pack("{s:s, s:o, s:b}", "kind", "topic", "topic", text_json(item->topic.name), "end",
                          item->topic.is_end);

@@ -7,7 +7,7 @@
  *   (calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
- * - Rules 5 to 12: the features named below.
+ * - Rules 5 to 13: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
  * after it, until no group uses it. */
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 12 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 13 };
 
 /* The first rules with each feature. */
 enum {
@@ -80,6 +80,8 @@ enum {
     RULES_DISSENT = 12, /* opposing verdicts costs weight on trimmed questions, and canaries and detectors don't */
     RULES_STRICT_FINDING = 12, /* only the drawn cases that test a jury's bound count towards "kept" */
     RULES_LASTING_CHECKS = 12, /* a spot check outlasts new keys, checkers and successors, and can be abandoned */
+
+    RULES_TRACKS = 13, /* a topic of questions earns its verdicts from the answers of a checker */
 };
 
 /* The release with only the first rules, as the field `compat` and this variable of the environment name it. */

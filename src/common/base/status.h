@@ -87,7 +87,12 @@
     X(WANTS_NUMBER, "this question takes a number, not evidence for a hypothesis")                                   \
     X(WANTS_HYPOTHESES, "this question takes evidence for a hypothesis, not a number")                               \
     X(UNKNOWN_TOPIC, "no such topic")                                                                                \
-    X(WANTS_VOTE, "this topic is a jury: it takes a vote for one of its hypotheses, or an abstention")
+    X(WANTS_VOTE, "this topic is a jury: it takes a vote for one of its hypotheses, or an abstention")               \
+    X(NOT_CHECKER, "only the topic's checker can answer its questions")                                              \
+    X(NOT_SEALED, "the question still takes reports: it can be answered once it is sealed")                          \
+    X(NOT_DUE, "no answer is due for this question")                                                                 \
+    X(UNKNOWN_HYPOTHESIS, "no such hypothesis")                                                                      \
+    X(ANSWERED, "the question already has another answer")
 
 enum status {
 #define STATUS_ENUM(code, text) STATUS_##code,

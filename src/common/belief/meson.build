@@ -4,7 +4,7 @@ belief_lib = static_library('belief',
   'lists/budgets.c', 'lists/hearing.c', 'lists/listing.c', 'lists/witnesses.c',
   'questions/capped.c', 'questions/decision.c', 'questions/fusion.c', 'questions/load.c', 'questions/panel.c', 'questions/pooling.c',
   'questions/promise_totals.c', 'questions/promise_words.c', 'questions/queue.c', 'questions/reach.c', 'questions/reading.c',
-  'questions/save.c', 'questions/table.c', 'questions/trimmed.c', 'questions/trimming.c',
+  'questions/save.c', 'questions/table.c', 'questions/track.c', 'questions/track_snapshot.c', 'questions/trimmed.c', 'questions/trimming.c',
   include_directories: wing_includes,
   dependencies: [base_dep, crypto_dep, quorum_dep, wire_dep])
 belief_dep = declare_dependency(link_with: belief_lib, include_directories: wing_includes,

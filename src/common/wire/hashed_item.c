@@ -45,6 +45,7 @@ uint64_t hashed_item_key(const struct hashed_item *hashed) {
     case ITEM_ASK:
     case ITEM_TOPIC:
     case ITEM_CHECK:
+    case ITEM_TRUTH:
     case ITEM_RECONFIGURE: break;
     }
     return hashed_key_of_name(item->kind, hashed->bytes);

@@ -28,6 +28,7 @@ enum {
     CLOSE_FAMILY_FIELDS = 2,
     TOPIC_FIELDS = 3,
     ITEM_CHECK_FIELDS = 8,
+    TRUTH_FIELDS = 4,
 };
 
 static const uint8_t fields_by_kind[] = {
@@ -42,6 +43,7 @@ static const uint8_t fields_by_kind[] = {
     [ITEM_CLOSE_FAMILY] = CLOSE_FAMILY_FIELDS,
     [ITEM_TOPIC] = TOPIC_FIELDS,
     [ITEM_CHECK] = ITEM_CHECK_FIELDS,
+    [ITEM_TRUTH] = TRUTH_FIELDS,
 };
 static const uint8_t optional_by_kind[sizeof fields_by_kind] = {
     [ITEM_ASK] = 4, [ITEM_TELL] = 3, [ITEM_RETRACT] = 1, [ITEM_TOPIC] = 2};
@@ -51,7 +53,8 @@ const char *question_mode_name(enum question_mode mode) {
                                         [MODE_POOL] = "pool",
                                         [MODE_NUMBER] = "number",
                                         [MODE_MEDIAN] = "median",
-                                        [MODE_INDEPENDENT] = "independent"};
+                                        [MODE_INDEPENDENT] = "independent",
+                                        [MODE_TRACKED] = "tracked"};
     CHECK((unsigned)mode < sizeof names / sizeof names[0]);
     return names[mode];
 }
@@ -178,6 +181,11 @@ static enum status reconfigure_valid(const struct reconfigure *r) {
     return r->threshold.numerator == 0 && r->threshold.denominator == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+static enum status item_truth_valid(const struct item_truth *truth) {
+    const int32_t least = truth->is_correction ? TRUTH_UNKNOWN : TRUTH_PASSED_OVER;
+    return item_in_range(truth->value, least, TRACK_HYPOTHESES_MAX - 1) ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
 enum status item_valid(const struct item *item) {
     switch (item->kind) {
     case ITEM_ASK: return ask_valid(&item->ask);
@@ -196,6 +204,7 @@ enum status item_valid(const struct item *item) {
         if (!topic_name_valid(item->topic.name)) return STATUS_BAD_FORMAT;
         return item->topic.is_end ? STATUS_OK : topic_terms_valid(&item->topic.terms);
     case ITEM_CHECK: return item_check_valid(&item->check);
+    case ITEM_TRUTH: return item_truth_valid(&item->truth);
     }
     return STATUS_BAD_VALUE;
 }
@@ -389,6 +398,11 @@ void item_put(struct writer *writer, const struct item *item) {
     case ITEM_CLOSE_FAMILY: cbor_put_text(writer, item->close_family.family); break;
     case ITEM_TOPIC: item_put_topic(writer, &item->topic); break;
     case ITEM_CHECK: item_check_put(writer, &item->check); break;
+    case ITEM_TRUTH:
+        item_put_question(writer, &item->truth.question);
+        cbor_put_int(writer, item->truth.value);
+        cbor_put_uint(writer, item->truth.is_correction);
+        break;
     }
 }
 
@@ -486,7 +500,7 @@ static enum status item_take_topic(struct reader *reader, uint64_t optional, str
     if (ret_topic->is_end) return cbor_take_null(reader);
     TRY(topic_terms_take(reader, &ret_topic->terms));
     if (optional == 0) return STATUS_OK;
-    if (topic_is_calibrated(&ret_topic->terms)) {
+    if (topic_has_cases(&ret_topic->terms)) {
         TRY(jury_timing_take(reader, &ret_topic->terms));
         return optional == 2 ? checkers_take(reader, &ret_topic->terms.jury.checkers) : STATUS_OK;
     }
@@ -529,6 +543,15 @@ static enum status reveal_take(struct reader *reader, struct item *ret_item) {
     ret_item->reveal.hypothesis = OPENING_ORDINARY;
     if (cbor_next_is_null(reader)) return cbor_take_null(reader);
     return field_take_u32(reader, HYPOTHESES_MAX - 1, &ret_item->reveal.hypothesis);
+}
+
+static enum status item_take_truth(struct reader *reader, struct item_truth *ret_truth) {
+    int64_t value;
+    TRY(item_take_question(reader, &ret_truth->question));
+    TRY(cbor_take_int(reader, &value));
+    if (!item_in_range(value, INT32_MIN, INT32_MAX)) return STATUS_BAD_VALUE;
+    ret_truth->value = (int32_t)value;
+    return field_take_flag(reader, &ret_truth->is_correction);
 }
 
 static enum status level_take(struct reader *reader, enum level *ret_level) {
@@ -579,6 +602,7 @@ static enum status fields_take(struct reader *reader, uint64_t optional, struct 
     case ITEM_CLOSE_FAMILY: return field_take_text(reader, &ret_item->close_family.family);
     case ITEM_TOPIC: return item_take_topic(reader, optional, &ret_item->topic);
     case ITEM_CHECK: return item_check_take(reader, &ret_item->check);
+    case ITEM_TRUTH: return item_take_truth(reader, &ret_item->truth);
     }
     return STATUS_BAD_VALUE;
 }
@@ -588,7 +612,7 @@ __attribute__((noinline)) static enum status item_decode_any(struct reader *read
     uint64_t fields;
     uint32_t kind;
     TRY(cbor_take_array(&after, &fields));
-    TRY(field_take_u32(&after, ITEM_CHECK, &kind));
+    TRY(field_take_u32(&after, ITEM_TRUTH, &kind));
     if (kind < ITEM_ASK || fields < fields_by_kind[kind]) return STATUS_BAD_VALUE;
     uint64_t optional = fields - fields_by_kind[kind];
     if (optional > optional_by_kind[kind]) return STATUS_BAD_VALUE;
@@ -796,6 +820,8 @@ static bool item_is_for_checks(const struct item *item) {
 }
 
 uint32_t item_rules(const struct item *item) {
+    if (item->kind == ITEM_TRUTH) return RULES_TRACKS;
+    if (item->kind == ITEM_TOPIC && !item->topic.is_end && topic_is_tracked(&item->topic.terms)) return RULES_TRACKS;
     if (item->kind == ITEM_CHECK && item->check.step == CHECK_ABANDON) return RULES_LASTING_CHECKS;
     if (item_is_for_checks(item)) return RULES_SPOT_CHECKS;
     if (item->kind == ITEM_TOPIC && item_has_timing(&item->topic)) return RULES_DOCKETS;

@@ -20,6 +20,7 @@
  *              from rules 6 on, a list's may end with its list terms, unless they are plain
  *              from rules 11 on, a jury's timing may be followed by its checkers
  *     check    [11, ...], from rules 11 on (wire/juries/checkers.h)
+ *     truth    [12, question, value, is_correction (0 or 1)], from rules 13 on
  * Log-likelihoods, priors, cap and decide_at are int64 counts of quanta (1e-9 nat). A reconfigure sets only those of
  * its last three fields that its change needs (docs/trust/protocol.md 8).
  *
@@ -52,6 +53,7 @@ enum item_kind {
     ITEM_CLOSE_FAMILY = 9,
     ITEM_TOPIC = 10,
     ITEM_CHECK = 11,
+    ITEM_TRUTH = 12,
 };
 
 enum { COMMITMENT_SALT_BYTES = 32 };
@@ -70,7 +72,7 @@ struct question_id {
     uint8_t bytes[QUESTION_ID_BYTES];
 };
 
-/* "panel", "pool", "number", "median", "independent". */
+/* "panel", "pool", "number", "median", "independent", "tracked". */
 const char *question_mode_name(enum question_mode mode);
 
 struct item_ask {
@@ -180,6 +182,13 @@ struct item_topic {
     struct topic_terms terms; /* unless it ends */
 };
 
+/* What a topic's checker says of a sealed question. */
+struct item_truth {
+    struct question_id question;
+    int32_t value;      /* the index of a hypothesis, or a TRUTH_ (wire/questions/track_record.h) */
+    bool is_correction; /* it may replace an answer; never for a draw */
+};
+
 struct item {
     enum item_kind kind;
     union {
@@ -209,6 +218,7 @@ struct item {
         } close_family;
         struct item_topic topic;
         struct item_check check;
+        struct item_truth truth;
     };
 };
 

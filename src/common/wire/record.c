@@ -102,7 +102,23 @@ bool record_case_valid(const struct record_belief *belief) {
     for (uint32_t i = 0; i < belief->hypotheses_count; i++)
         if (belief->log_odds[i] != 0) return false;
     if (belief->is_closed ? belief->items == 0 : belief->heads > 0 || belief->odds > 0) return false;
-    return (belief->status == QUESTION_DECIDED) == (belief->odds >= belief->terms.one_in);
+    if (!record_belief_is_tracked(belief))
+        return (belief->status == QUESTION_DECIDED) == (belief->odds >= belief->terms.one_in);
+    if (belief->hypotheses_count > TRACK_HYPOTHESES_MAX || belief->reason >= TRACK_REASONS) return false;
+    if (belief->status != QUESTION_DECIDED && belief->top > 0) return false;
+    return (belief->status == QUESTION_UNDECIDED) == (belief->reason != REASON_NONE);
+}
+
+enum status record_track_of(const struct record_belief *verdict, struct track_terms *ret_terms,
+                            struct track_record *ret_record) {
+    struct reader reader = reader_of(verdict->later.bytes);
+    struct later_fields entry;
+    if (!record_belief_is_tracked(verdict) || !verdict->is_closed || verdict->later.count < 2) return STATUS_BAD_TYPE;
+    TRY(later_take(&reader, 1, &entry));
+    TRY(track_record_take(&reader, ret_terms, ret_record));
+    const bool is_earlier =
+        ret_record->since_height <= verdict->verdict_height && ret_record->since_us <= verdict->verdict_time_us;
+    return is_earlier && ret_record->hypotheses_count == verdict->hypotheses_count ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 bool record_promise(const struct record_belief *belief, struct promise *ret_promise) {
@@ -137,7 +153,8 @@ static enum status belief_valid(const struct record_belief *belief) {
         return STATUS_BAD_VALUE;
     if (belief->hypotheses_count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     if (!texts_valid(belief)) return STATUS_BAD_FORMAT;
-    if (!mode_is_known(belief->mode) || belief->status > QUESTION_UNDECIDED) return STATUS_BAD_VALUE;
+    if (record_belief_is_tracked(belief) ? !belief->has_terms : !mode_is_known(belief->mode)) return STATUS_BAD_VALUE;
+    if (belief->status > QUESTION_UNDECIDED) return STATUS_BAD_VALUE;
     TRY(record_purpose_valid(belief));
     if (!log_odds_valid(belief)) return STATUS_BAD_VALUE;
     if (belief->contributors > MEMBERS_MAX || belief->flip_margin > MEMBERS_MAX) return STATUS_BAD_VALUE;
@@ -200,15 +217,25 @@ static void record_put_number(struct writer *writer, const struct record_belief 
     if (belief->observed_us > 0) cbor_put_uint(writer, belief->observed_us);
 }
 
+void record_case_put(struct writer *writer, const struct record_belief *belief) {
+    cbor_put_uint(writer, record_belief_is_tracked(belief) ? belief->reason : belief->odds);
+    cbor_put_uint(writer, belief->heads);
+}
+
+enum status record_case_take(struct reader *reader, struct record_belief *belief) {
+    const bool is_tracked = record_belief_is_tracked(belief);
+    uint32_t reason = REASON_NONE;
+    TRY(field_take_u32(reader, is_tracked ? TRACK_REASONS - 1 : UINT32_MAX, is_tracked ? &reason : &belief->odds));
+    belief->reason = (enum track_reason)reason;
+    return field_take_u32(reader, MEMBERS_MAX, &belief->heads);
+}
+
 static void record_put_terms(struct writer *writer, const struct record_belief *belief) {
     terms_put(writer, &belief->terms, belief->hypotheses_count);
     cbor_put_uint(writer, belief->support);
     field_put_optional_text(writer, belief->topic);
     cbor_put_uint(writer, belief->is_disputed ? 1 : 0);
-    if (record_belief_is_case(belief)) {
-        cbor_put_uint(writer, belief->odds);
-        cbor_put_uint(writer, belief->heads);
-    }
+    if (record_belief_is_case(belief)) record_case_put(writer, belief);
     later_put(writer, &belief->later);
 }
 
@@ -303,7 +330,7 @@ static enum status record_take_question(struct reader *reader, struct record_bel
     for (uint32_t i = 0; i < ret_belief->hypotheses_count; i++)
         TRY(field_take_text(reader, &ret_belief->hypotheses[i]));
     uint32_t mode;
-    TRY(field_take_u32(reader, MODE_INDEPENDENT, &mode));
+    TRY(field_take_u32(reader, MODE_TRACKED, &mode));
     ret_belief->mode = (enum question_mode)mode;
     return STATUS_OK;
 }
@@ -391,8 +418,7 @@ static enum status record_take_terms(struct reader *reader, uint64_t later_count
     if (record_belief_is_case(ret_belief)) {
         if (later_count < BELIEF_CASE_FIELDS) return STATUS_BAD_VALUE;
         later_count -= BELIEF_CASE_FIELDS;
-        TRY(field_take_u32(reader, UINT32_MAX, &ret_belief->odds));
-        TRY(field_take_u32(reader, MEMBERS_MAX, &ret_belief->heads));
+        TRY(record_case_take(reader, ret_belief));
     }
     return later_take(reader, later_count, &ret_belief->later);
 }

@@ -13,7 +13,8 @@
  *               from rules 5 on always with that, and then: terms (wire/terms.h), support, topic or null,
  *               is_disputed (0 or 1), later fields (wire/later.h); in a trimmed mode, the first of them is wire/questions/promise.h,
  *               and in a pool without a topic, from rules 8 on, the members whose evidence the cap has cut off, unless 0;
- *               a calibrated jury's case has odds and heads before them, and in the log its entry first (wire/juries/docket.h)
+ *               a calibrated jury's case has odds and heads before them, and in the log its entry first (wire/juries/docket.h);
+ *               a question with a track record has its reason in place of the odds, and after its entry the record
  *     roster    [20, ...]                      last but one of the last block of an epoch (wire/roster.h)
  *     state     [13, height, block hash, time_us, questions root, members root, parameters root]
  *               from rules 5 on also: subjects root, topics root (wire/topic.h), settled_us, later fields
@@ -110,6 +111,7 @@ struct record_belief {
     /* A calibrated jury's case has these in place of log-odds, margin and support. Like its counts, they are 0 until it is sealed. */
     uint32_t odds; /* that a majority has reached for the top */
     uint32_t heads;
+    enum track_reason reason; /* in place of the odds, for a question with a track record */
     struct later_fields later;
 };
 
@@ -123,9 +125,12 @@ static inline bool record_belief_is_round(const struct record_belief *belief) {
     return belief->topic.bytes > 0 && belief->mode != MODE_POOL;
 }
 
-/* Whether it is a round of a calibrated jury. */
+/* Whether it is a round of a calibrated jury, or a question with a track record. */
 static inline bool record_belief_is_case(const struct record_belief *belief) {
-    return belief->has_terms && belief->mode == MODE_PANEL && belief->terms.one_in > 0;
+    return belief->has_terms && belief->terms.one_in > 0;
+}
+static inline bool record_belief_is_tracked(const struct record_belief *belief) {
+    return belief->mode == MODE_TRACKED;
 }
 /* Those that mean something. Like a number, such a case has none, and so no probability. */
 static inline uint32_t record_log_odds_count(const struct record_belief *belief) {
@@ -133,6 +138,13 @@ static inline uint32_t record_log_odds_count(const struct record_belief *belief)
 }
 /* Whether the numbers of such a case agree with its status. */
 bool record_case_valid(const struct record_belief *belief);
+/* Its odds or its reason, and its heads. Taking goes by the belief's mode. */
+void record_case_put(struct writer *writer, const struct record_belief *belief);
+enum status record_case_take(struct reader *reader, struct record_belief *belief) MUST_USE;
+/* The record as the question was sealed. STATUS_BAD_TYPE for anything but the verdict of a question with a track record, from the log.
+ * The checker's name is borrowed, and the outputs are undefined on failure. */
+enum status record_track_of(const struct record_belief *verdict, struct track_terms *ret_terms,
+                            struct track_record *ret_record) MUST_USE;
 
 /* Where a question stands on its topic's block list. */
 enum list_place { LIST_ABSENT, LIST_LISTED, LIST_DISPUTED };

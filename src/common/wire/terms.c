@@ -32,6 +32,8 @@ static bool terms_suit_odds(const struct terms *terms, uint32_t hypotheses_count
 }
 
 enum status terms_valid(const struct terms *terms, enum question_mode mode, uint32_t hypotheses_count) {
+    if (mode == MODE_TRACKED)
+        return terms_suit_odds(terms, hypotheses_count) && !terms->is_by_class ? STATUS_OK : STATUS_BAD_VALUE;
     if (terms->one_in > 0 || terms->is_by_class)
         return mode == MODE_PANEL && terms_suit_odds(terms, hypotheses_count) ? STATUS_OK : STATUS_BAD_VALUE;
     for (uint32_t i = 0; i < hypotheses_count; i++)
@@ -206,7 +208,7 @@ void jury_timing_put(struct writer *writer, const struct jury_terms *jury) {
 
 enum status jury_timing_take(struct reader *reader, struct topic_terms *terms) {
     uint32_t is_early;
-    if (!topic_is_calibrated(terms)) return STATUS_BAD_VALUE;
+    if (!topic_has_cases(terms)) return STATUS_BAD_VALUE;
     TRY(cbor_take_array_exactly(reader, JURY_TIMING_FIELDS));
     TRY(cbor_take_uint(reader, &terms->jury.deadline_us));
     TRY(field_take_u32(reader, 1, &is_early));
@@ -266,28 +268,31 @@ enum status list_terms_take(struct reader *reader, struct list_terms *ret_list) 
 /* Topics. */
 
 const char *topic_kind_name(enum question_mode mode) {
-    static const char *const names[] = {[MODE_PANEL] = "jury", [MODE_POOL] = "list", [MODE_NUMBER] = "series"};
+    static const char *const names[] = {
+        [MODE_PANEL] = "jury", [MODE_POOL] = "list", [MODE_NUMBER] = "series", [MODE_TRACKED] = "question"};
     return names[mode];
 }
 
 enum status topic_terms_valid(const struct topic_terms *terms) {
     uint32_t count = terms->hypotheses_count;
-    if (terms->mode > MODE_NUMBER || terms->marking >= MARKINGS || terms->terms.is_first_pool)
+    if ((terms->mode > MODE_NUMBER && !topic_is_tracked(terms)) || terms->marking >= MARKINGS ||
+        terms->terms.is_first_pool)
         return STATUS_BAD_VALUE;
     if (terms->mode == MODE_NUMBER ? count > 0 : count < HYPOTHESES_MIN) return STATUS_BAD_VALUE;
     if (count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     for (uint32_t i = 0; i < count; i++)
         if (!field_text_valid(terms->hypotheses[i], HYPOTHESIS_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (!(topic_is_list(terms) ? list_terms_valid : list_terms_are_plain)(&terms->list)) return STATUS_BAD_VALUE;
-    if (topic_is_calibrated(terms) && (terms->jury.is_secret || terms->jury.strengths_count > 0))
-        return STATUS_BAD_VALUE;
-    if (!topic_is_calibrated(terms) && jury_has_timing(&terms->jury)) return STATUS_BAD_VALUE;
+    if (topic_has_cases(terms) && (terms->jury.is_secret || terms->jury.strengths_count > 0)) return STATUS_BAD_VALUE;
+    if (!topic_has_cases(terms) && jury_has_timing(&terms->jury)) return STATUS_BAD_VALUE;
     if (topic_has_checkers(terms) && (!topic_is_calibrated(terms) || terms->terms.one_in > CHECK_ONE_IN_MAX))
         return STATUS_BAD_VALUE;
     TRY(checkers_valid(&terms->jury.checkers));
     if (topic_is_jury(terms) && !topic_is_calibrated(terms)) TRY(jury_terms_valid(&terms->jury, count));
     if (jury_has_answers(terms) && !jury_answers_add_up(terms)) return STATUS_BAD_VALUE;
     if (topic_is_series(terms)) TRY(series_terms_valid(&terms->series));
+    if (topic_is_tracked(terms))
+        TRY(count > TRACK_HYPOTHESES_MAX ? STATUS_TOO_MANY : track_terms_valid(&terms->track));
     return field_texts_distinct(terms->hypotheses, count) ? terms_valid(&terms->terms, terms->mode, count)
                                                           : STATUS_DUPLICATE;
 }
@@ -302,6 +307,7 @@ void topic_terms_put(struct writer *writer, const struct topic_terms *terms) {
     terms_put(writer, &terms->terms, terms->hypotheses_count);
     if (topic_is_jury(terms)) jury_terms_put(writer, &terms->jury);
     if (topic_is_series(terms)) series_terms_put(writer, &terms->series);
+    if (topic_is_tracked(terms)) track_terms_put(writer, &terms->track);
 }
 
 enum status topic_terms_take(struct reader *reader, struct topic_terms *ret_terms) {
@@ -309,13 +315,14 @@ enum status topic_terms_take(struct reader *reader, struct topic_terms *ret_term
     uint64_t fields;
     ret_terms->jury = (struct jury_terms){.is_secret = false};
     ret_terms->series = (struct series_terms){.period_s = 0};
+    ret_terms->track = (struct track_terms){.waiting_max = 0};
     ret_terms->list = (struct list_terms){.witnesses = WITNESSES_BY_TERMS};
     TRY(cbor_take_array(reader, &fields));
     if (fields < TOPIC_TERMS_FIELDS) return STATUS_BAD_VALUE;
     TRY(field_take_count(reader, HYPOTHESES_MAX, &ret_terms->hypotheses_count));
     for (uint32_t i = 0; i < ret_terms->hypotheses_count; i++)
         TRY(field_take_text(reader, &ret_terms->hypotheses[i]));
-    TRY(field_take_u32(reader, MODE_NUMBER, &mode));
+    TRY(field_take_u32(reader, MODE_TRACKED, &mode));
     TRY(cbor_take_uint(reader, &ret_terms->lifetime_us));
     TRY(field_take_u32(reader, MARKINGS - 1, &marking));
     ret_terms->mode = (enum question_mode)mode;
@@ -324,6 +331,7 @@ enum status topic_terms_take(struct reader *reader, struct topic_terms *ret_term
     TRY(terms_take(reader, ret_terms->mode, ret_terms->hypotheses_count, &ret_terms->terms));
     if (topic_is_jury(ret_terms)) TRY(jury_terms_take(reader, &ret_terms->jury));
     if (topic_is_series(ret_terms)) TRY(series_terms_take(reader, &ret_terms->series));
+    if (topic_is_tracked(ret_terms)) TRY(track_terms_take(reader, &ret_terms->track));
     return topic_terms_valid(ret_terms);
 }
 
@@ -378,8 +386,21 @@ static void topic_terms_series(struct topic_terms *ret_terms) {
     };
 }
 
+static void topic_terms_tracked(struct topic_terms *ret_terms) {
+    const uint64_t day_us = UINT64_C(86400) * 1000000;
+    *ret_terms = (struct topic_terms){
+        .mode = MODE_TRACKED,
+        .lifetime_us = 30 * day_us,
+        .terms = {.one_in = TRACK_ONE_IN_DEFAULT, .window_us = UINT64_C(600) * 1000000},
+        .jury.deadline_us = day_us,
+        .track = {.check_one_in = 1, .waiting_max = TRACK_WAITING_DEFAULT, .answer_within_us = 7 * day_us},
+    };
+}
+
 void topic_terms_default(enum question_mode mode, struct topic_terms *ret_terms) {
-    static void (*const fill[])(struct topic_terms *) = {
-        [MODE_PANEL] = topic_terms_jury, [MODE_POOL] = topic_terms_threats, [MODE_NUMBER] = topic_terms_series};
+    static void (*const fill[])(struct topic_terms *) = {[MODE_PANEL] = topic_terms_jury,
+                                                         [MODE_POOL] = topic_terms_threats,
+                                                         [MODE_NUMBER] = topic_terms_series,
+                                                         [MODE_TRACKED] = topic_terms_tracked};
     fill[mode](ret_terms);
 }

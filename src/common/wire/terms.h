@@ -1,16 +1,17 @@
 /* Terms: what decides a question besides its evidence (docs/clients/formats.md, "Terms and topics").
  *
  *     terms        [[prior ...], cap, rho, decide_at, min_margin, min_support, min_contributors, window_us, deadline_us]
- *                  and last, if there is a track record: [verdicts, right]
+ *                  and last, if there is a measured accuracy: [verdicts, right]
  *                  or for a pool with the arithmetic of rules 1: 1
- *                  or for a calibrated jury, two more: one_in, is_by_class (0 or 1)
+ *                  or for a calibrated jury or a topic of questions, two more: one_in, is_by_class (0 or 1)
  *     topic terms  [[hypothesis ...], mode, lifetime_us, marking, terms]
  *                  and last, for a jury: [is_secret (0 or 1), [[member's name, strength] ...]]
  *                  or for a series: [unit or null, decimals, period_s, relative tolerance]
+ *                  or for a topic of questions, its own (wire/questions/track_record.h)
  *     list terms   [witnesses or null for auto, covers (0 or 1), objections]; they stand beside the topic terms, in a proposal
  *                  and in a topic's record
- *     answers      [[verdicts, right] ...], a jury's track record by hypothesis; they stand in the same places
- *     timing       [deadline_us, is_early (0 or 1)], of a calibrated jury; likewise */
+ *     answers      [[verdicts, right] ...], a jury's measured accuracy by hypothesis; they stand in the same places
+ *     timing       [deadline_us, is_early (0 or 1)], of a calibrated jury or a topic of questions; likewise */
 #ifndef WIRE_TERMS_H
 #define WIRE_TERMS_H
 
@@ -19,9 +20,17 @@
 #include "base/status.h"
 #include "wire/about.h"
 #include "wire/juries/checkers.h"
+#include "wire/questions/track_record.h"
 
-/* An ask uses 3 for a pool with the arithmetic of rules 1. Topics have only the first three. */
-enum question_mode { MODE_PANEL = 0, MODE_POOL = 1, MODE_NUMBER = 2, MODE_MEDIAN = 4, MODE_INDEPENDENT = 5 };
+/* An ask uses 3 for a pool with the arithmetic of rules 1. Topics have the first three and the last, which no ask has. */
+enum question_mode {
+    MODE_PANEL = 0,
+    MODE_POOL = 1,
+    MODE_NUMBER = 2,
+    MODE_MEDIAN = 4,
+    MODE_INDEPENDENT = 5,
+    MODE_TRACKED = 6
+};
 
 /* Whether it is decided by its members' trimmed totals (belief/questions/trimmed.h). Then it has no cap, rho, margin, support or window:
  * those terms are 0. */
@@ -57,8 +66,8 @@ struct terms {
     uint64_t window_us;
     uint64_t deadline_us;
     struct measured_accuracy accuracy; /* only a jury has one */
-    bool is_first_pool;                /* as in an ask; never with a track record, or in a topic */
-    /* Of a calibrated jury (belief/juries/conformal_jury.h); otherwise 0. Its other terms are 0, except for the window. */
+    bool is_first_pool;                /* as in an ask; never with a measured accuracy, or in a topic */
+    /* Of a calibrated jury (belief/juries/conformal_jury.h) or a topic of questions; otherwise 0. Its other terms are 0, except for the window. */
     uint32_t one_in;
     bool is_by_class; /* its members measure their odds within each true class */
 };
@@ -90,7 +99,7 @@ struct jury_terms {
      * These are the encoded pairs, ascending by name. Names outlast keys, and don't pass to a place's next holder. */
     uint32_t strengths_count;
     struct slice strengths;
-    /* From RULES_ANSWER_RECORDS on: the track record by the answer that was given. They add up to that of the terms. All
+    /* From RULES_ANSWER_RECORDS on: the measured accuracy by the answer that was given. They add up to that of the terms. All
      * zeros: only the sum is known. topic_terms_put leaves them out. */
     struct measured_accuracy answers[JURY_HYPOTHESES_MAX];
     /* From RULES_DOCKETS on, a calibrated jury's timing, which topic_terms_put leaves out too. */
@@ -135,7 +144,7 @@ void list_terms_put(struct writer *writer, const struct list_terms *list);
 enum status list_terms_take(struct reader *reader, struct list_terms *ret_list) MUST_USE;
 
 /* All that the subjects of a topic share. The mode says its kind: a pool is a list, of the first hypothesis; a panel is a
- * jury; a number is a series. */
+ * jury; a number is a series; and MODE_TRACKED is a topic of questions with a track record. */
 struct topic_terms {
     uint32_t hypotheses_count;
     struct slice hypotheses[HYPOTHESES_MAX];
@@ -143,21 +152,27 @@ struct topic_terms {
     uint64_t lifetime_us;
     enum marking marking;
     struct terms terms;
-    struct jury_terms jury;     /* zeros unless it is one */
-    struct series_terms series; /* likewise */
+    struct jury_terms jury;     /* zeros unless it is one, but a topic of questions has its deadline here */
+    struct track_terms track;   /* zeros unless it is a topic of questions */
+    struct series_terms series; /* zeros unless it is one */
     struct list_terms list;     /* likewise; topic_terms_put leaves them out */
 };
 
 static inline bool topic_is_list(const struct topic_terms *terms) { return terms->mode == MODE_POOL; }
 static inline bool topic_is_jury(const struct topic_terms *terms) { return terms->mode == MODE_PANEL; }
 static inline bool topic_is_series(const struct topic_terms *terms) { return terms->mode == MODE_NUMBER; }
-static inline bool topic_is_calibrated(const struct topic_terms *terms) { return terms->terms.one_in > 0; }
+static inline bool topic_is_tracked(const struct topic_terms *terms) { return terms->mode == MODE_TRACKED; }
+/* Whether its subjects are cases, which are sealed into a docket: it is a calibrated jury or a topic of questions. */
+static inline bool topic_has_cases(const struct topic_terms *terms) { return terms->terms.one_in > 0; }
+static inline bool topic_is_calibrated(const struct topic_terms *terms) {
+    return topic_is_jury(terms) && topic_has_cases(terms);
+}
 static inline bool topic_has_checkers(const struct topic_terms *terms) { return terms->jury.checkers.count > 0; }
-/* "list", "jury" or "series". */
+/* "list", "jury", "series" or "question". */
 const char *topic_kind_name(enum question_mode mode);
 
 bool jury_has_answers(const struct topic_terms *terms);
-/* The track record that a verdict for this hypothesis carries. */
+/* The measured accuracy that a verdict for this hypothesis carries. */
 static inline struct measured_accuracy jury_record_of(const struct topic_terms *terms, uint32_t hypothesis) {
     return jury_has_answers(terms) ? terms->jury.answers[hypothesis] : terms->terms.accuracy;
 }
@@ -167,7 +182,7 @@ enum status jury_answers_take(struct reader *reader, struct topic_terms *terms) 
 
 static inline bool jury_has_timing(const struct jury_terms *jury) { return jury->deadline_us > 0 || jury->is_early; }
 void jury_timing_put(struct writer *writer, const struct jury_terms *jury);
-/* Into terms that were taken. STATUS_BAD_VALUE unless they are a calibrated jury's. */
+/* Into terms that were taken. STATUS_BAD_VALUE unless they have cases. */
 enum status jury_timing_take(struct reader *reader, struct topic_terms *terms) MUST_USE;
 
 #define TOPIC_TERMS_BYTES_MAX (HYPOTHESES_MAX * (HYPOTHESIS_BYTES_MAX + 2) + TERMS_BYTES_MAX + 48)
@@ -183,7 +198,8 @@ bool topic_name_valid(struct slice name);
 /* The topic that every group has, and the terms that it begins with. */
 #define TOPIC_THREATS "threats"
 void topic_terms_threats(struct topic_terms *ret_terms);
-/* The terms of a new topic of that kind, as far as its proposal is silent. A series still needs its tolerance. */
+/* The terms of a new topic of that kind, as far as its proposal is silent. A series still needs its tolerance, and a topic of
+ * questions its hypotheses and its checker. */
 void topic_terms_default(enum question_mode mode, struct topic_terms *ret_terms);
 
 #endif

@@ -197,6 +197,7 @@ static enum status execute_item(struct machine *machine, const struct machine_or
         return families_close(&machine->families, &machine->registry, origin->member, item->close_family.family);
     case ITEM_TOPIC: return topic_table_propose(&machine->topics, &machine->setting, origin->member, hashed);
     case ITEM_CHECK: return checks_execute(machine, origin->member, &item->check);
+    case ITEM_TRUTH: return tracks_execute(machine, origin->member, &item->truth);
     case ITEM_TELL:
     case ITEM_RETRACT:
     case ITEM_CLOSE:
@@ -234,6 +235,7 @@ enum status machine_check_hashed(const struct machine *machine, uint32_t member,
     if (item->kind == ITEM_ANSWER) return challenge_round_check(&machine->challenge, member, item->answer.height);
     if (item->kind == ITEM_TOPIC) return topic_table_check(&machine->topics, &item->topic);
     if (item->kind == ITEM_CHECK) return checks_check(machine, member, &item->check);
+    if (item->kind == ITEM_TRUTH) return tracks_check(machine, member, &item->truth);
     if (item->kind == ITEM_LEVEL) return levels_check(machine, member, item->level);
     if (item->kind == ITEM_RECONFIGURE) return epoch_check(machine, member, &item->reconfigure);
     if (item->kind == ITEM_CLOSE_FAMILY)

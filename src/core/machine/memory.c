@@ -54,7 +54,8 @@ static struct sizes sizes_of(const struct genesis *genesis, uint32_t places) {
         .machine = arena_rounded(sizeof(struct machine)),
         .registry = registry_bytes(questions_capacity(genesis->state_bytes_max)),
         .topics = topic_table_bytes(places) + subjects_bytes(genesis->state_bytes_max) +
-                  arena_rounded(2 * sizeof(struct tombstones)) + sealed_ids_bytes(genesis->state_bytes_max),
+                  arena_rounded(2 * sizeof(struct tombstones)) + sealed_ids_bytes(genesis->state_bytes_max) +
+                  waiting_bytes(genesis->state_bytes_max),
         .families = families_bytes(places, questions_capacity(genesis->state_bytes_max)),
         .standing = arena_rounded(standing_bytes(places)),
         .dissent = arena_rounded(dissent_bytes()),
@@ -135,6 +136,7 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     if (genesis->rules >= RULES_TOPICS) topic_table_adopt_threats(&machine->topics, genesis->rules, 0);
     subjects_init(&machine->subjects, &arena, genesis->state_bytes_max);
     sealed_ids_move(&machine->subjects.sealed, &arena, genesis->state_bytes_max, &machine->registry.key);
+    waiting_move(&machine->subjects.waiting, &arena, genesis->state_bytes_max, &machine->registry.key);
     machine->tombstones = arena_need(&arena, 2 * sizeof(struct tombstones));
     families_init(&machine->families, &arena, genesis->members, questions_capacity(genesis->state_bytes_max));
     machine->standing = standing_init(arena_need(&arena, sizes.standing), sizes.standing, genesis->members);
@@ -178,7 +180,8 @@ struct machine_extension {
 
 size_t machine_extension_bytes(uint64_t budget) {
     return registry_bytes(questions_capacity(budget)) + subjects_bytes(budget) + sealed_ids_bytes(budget) +
-           extents_bytes(subjects_capacity(budget)) + memory_pool_bytes(budget) + memory_preview_bytes(budget);
+           waiting_bytes(budget) + extents_bytes(subjects_capacity(budget)) + memory_pool_bytes(budget) +
+           memory_preview_bytes(budget);
 }
 
 void machine_supply(struct machine *machine, machine_take *take) { machine->take = take; }
@@ -232,6 +235,7 @@ static enum status memory_extend(struct machine *machine, uint64_t budget) {
         registry_move(&machine->registry, &arena, questions_capacity(budget));
     subjects_move(&machine->subjects, &arena, budget);
     sealed_ids_move(&machine->subjects.sealed, &arena, budget, &machine->registry.key);
+    waiting_move(&machine->subjects.waiting, &arena, budget, &machine->registry.key);
     extents_move(&machine->extents, &arena, subjects_capacity(budget));
     pool_continue(&machine->pool, arena_need(&arena, memory_pool_bytes(budget)), memory_pool_bytes(budget));
     machine->preview.region_bytes = memory_preview_bytes(budget);

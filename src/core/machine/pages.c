@@ -90,3 +90,9 @@ void pages_each(struct pages *pages, const struct registry *registry, uint64_t e
         for (wanted.page = 1; wanted.page <= count; wanted.page++) pages_write_page(pages, entry, &wanted, visitor);
     }
 }
+
+void pages_visit(const struct pages_visitor *visitor, const struct hash *leaf, struct slice bytes) {
+    if (visitor->store != NULL && !visitor->store(visitor->context, visitor->height, leaf, slice_of(NULL, 0)))
+        (void)visitor->store(visitor->context, visitor->height, leaf, bytes);
+    visitor->shared(visitor->context, leaf);
+}

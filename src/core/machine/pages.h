@@ -36,6 +36,8 @@ struct pages_visitor {
     machine_page *store;
     machine_shared *shared;
 };
+/* One whose leaf is known. Its bytes are handed over only if the store lacks them. */
+void pages_visit(const struct pages_visitor *visitor, const struct hash *leaf, struct slice bytes);
 void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch,
                 const struct pages_visitor *visitor);
 

@@ -345,14 +345,19 @@ enum { ROW_VOTE_BITS = 8 };
 
 struct row_ballot row_ballot(const struct row *row, uint32_t i) {
     const uint8_t *key = row->data + row_offset(row, i);
-    uint64_t number, said = row_word(row, i, 1);
+    uint64_t number, said = row->is_tracked ? 0 : row_word(row, i, 1);
     memcpy(&number, key + 1, sizeof number);
     return (struct row_ballot){key[0],
                                (uint8_t)said - 1,
                                (uint32_t)(said >> ROW_VOTE_BITS),
                                cbor_big_endian(number),
                                row_word(row, i, 0),
-                               row->words > ROW_GAP_WORD ? row_word(row, i, ROW_GAP_WORD) : 0};
+                               row->words > ROW_GAP_WORD && !row->is_tracked ? row_word(row, i, ROW_GAP_WORD) : 0,
+                               NULL};
+}
+
+const uint8_t *row_steps(const struct row *row, uint32_t i) {
+    return row->data + row_offset(row, i) + ROW_KEY_BYTES + 8;
 }
 
 struct row *row_cast(struct row_home home, struct row *row, struct row_ballot ballot) {
@@ -362,8 +367,12 @@ struct row *row_cast(struct row_home home, struct row *row, struct row_ballot ba
     writer_put_u8(&writer, (uint8_t)ballot.member);
     writer_put_u64(&writer, ballot.number);
     writer_put_u64(&writer, ballot.cast_us);
-    writer_put_u64(&writer, (uint64_t)ballot.odds << ROW_VOTE_BITS | (uint8_t)(ballot.vote + 1));
-    if (row->words > ROW_GAP_WORD) writer_put_u64(&writer, ballot.gap);
+    if (row->is_tracked) {
+        writer_put(&writer, ballot.steps, 8 * (size_t)(row->words - 1));
+    } else {
+        writer_put_u64(&writer, (uint64_t)ballot.odds << ROW_VOTE_BITS | (uint8_t)(ballot.vote + 1));
+        if (row->words > ROW_GAP_WORD) writer_put_u64(&writer, ballot.gap);
+    }
     row_rebill(home, row, ballot.member, 0, 1);
     return row_replace(home, row, at, at, writer_slice(&writer));
 }
@@ -402,8 +411,7 @@ static void row_pack_round(struct writer *writer, const struct record_belief *be
     cbor_put_uint(writer, belief->items);
     cbor_put_uint(writer, belief->is_closed);
     if (record_belief_is_case(belief)) {
-        cbor_put_uint(writer, belief->odds);
-        cbor_put_uint(writer, belief->heads);
+        record_case_put(writer, belief);
         if (extra->clock.stage != CASE_NAMED) row_pack_clock(writer, &extra->clock);
     }
     if (belief->mode != MODE_NUMBER) return;
@@ -421,8 +429,7 @@ static enum status row_unpack_round(struct reader *reader, struct record_belief 
     if (belief->is_disputed || (belief->status == QUESTION_DECIDED && !belief->is_closed)) return STATUS_BAD_VALUE;
     if (belief->is_closed && belief->status == QUESTION_OPEN) belief->status = QUESTION_UNDECIDED;
     if (record_belief_is_case(belief)) {
-        TRY(field_take_u32(reader, UINT32_MAX, &belief->odds));
-        TRY(field_take_u32(reader, MEMBERS_MAX, &belief->heads));
+        TRY(record_case_take(reader, belief));
         if (reader->bytes > 0) TRY(row_unpack_clock(reader, &extra->clock));
     }
     if (belief->mode != MODE_NUMBER) return STATUS_OK;

@@ -44,11 +44,12 @@ struct row {
     uint8_t words; /* of each report: in a list, its time and k - 1 ratios; otherwise see machine/juries/rounds.h */
     uint8_t topic; /* its slot */
     uint8_t flags;
-    bool is_case : 1;   /* of a calibrated jury; its creator sets this */
-    bool is_marked : 1; /* each report has one more word, for its marks; once one has needed it, they keep it */
-    unsigned stage : 2; /* a copy of its clock's */
-    uint8_t inside;     /* a copy of what the rows inside it need of its extra */
-    uint8_t data[];     /* subject, reports, belief */
+    bool is_case : 1;    /* as topic_has_cases; row_take_kind sets this and the next */
+    bool is_tracked : 1; /* of a topic of questions */
+    bool is_marked : 1;  /* each report has one more word, for its marks; once one has needed it, they keep it */
+    unsigned stage : 2;  /* a copy of its clock's */
+    uint8_t inside;      /* a copy of what the rows inside it need of its extra */
+    uint8_t data[];      /* subject, reports, belief */
 };
 
 /* Rows move as they grow and shrink. Functions that take a home return the new address, and keep the trie, the total
@@ -68,6 +69,10 @@ uint64_t row_charge(uint32_t words, size_t subject_bytes, uint32_t reports);
 
 struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t words,
                        struct slice subject);
+static inline void row_take_kind(struct row *row, const struct topic_terms *terms) {
+    row->is_case = topic_has_cases(terms);
+    row->is_tracked = topic_is_tracked(terms);
+}
 /* Into another home, which has been charged for it. */
 struct row *row_clone(struct row_home home, const struct row *row);
 void row_delete(struct row_home home, struct row *row);
@@ -111,9 +116,13 @@ struct row_ballot {
     uint64_t number; /* among its member's ballots */
     uint64_t cast_us;
     uint64_t gap; /* 0 unless the row has a word for it */
+    /* To cast it in a topic of questions, which has these in place of vote, odds and gap: whole words of steps (belief/questions/track.h). */
+    const uint8_t *steps;
 };
 enum { ROW_GAP_WORD = 2 };
+/* A question with a track record gives an abstention here, and its evidence through row_steps. */
 struct row_ballot row_ballot(const struct row *row, uint32_t i);
+const uint8_t *row_steps(const struct row *row, uint32_t i);
 /* The member must have none yet. */
 struct row *row_cast(struct row_home home, struct row *row, struct row_ballot ballot);
 

@@ -40,7 +40,7 @@ static bool is_paged(const struct machine *machine) { return machine->membership
 
 static uint32_t snapshot_pages_count(const struct machine *machine) {
     return is_paged(machine) ? pages_count(&machine->registry) + sealed_ids_full_pages(&machine->subjects.sealed) +
-                                   machine->extents.pages
+                                   machine->subjects.waiting.pages_count + machine->extents.pages
                              : 0;
 }
 
@@ -135,6 +135,7 @@ static void snapshot_save_state(const struct machine *machine, bool is_finished,
         for (uint32_t page = 0; page < count; page++) question_save_page(question, page, outlet);
     }
     sealed_ids_save_pages(&machine->subjects.sealed, outlet);
+    waiting_save_pages(&machine->subjects.waiting, outlet);
 }
 
 _Static_assert(SNAPSHOT_CHUNK_BYTES + MEMBERSHIP_SCRATCH_BYTES <= SCRATCH_BYTES,
@@ -158,6 +159,7 @@ static void snapshot_hand_over(struct machine *machine, bool is_finished, outlet
     outlet_close(&outlet);
     if (is_paged(machine)) pages_each(&machine->pages, &machine->registry, machine->membership.roster.epoch, visitor);
     sealed_ids_each_page(&machine->subjects.sealed, visitor);
+    waiting_each_page(&machine->subjects.waiting, visitor);
     extents_each_page(&machine->extents, visitor->shared, visitor->context);
 }
 

@@ -220,7 +220,7 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
     uint64_t price = subjects_price_of(&target);
     if (!topic_is_list(&target.record->terms)) {
         struct machine_report own;
-        if (row == NULL && sealed_ids_have(&machine->subjects.sealed, id))
+        if (row == NULL && machine_is_sealed_case(machine, id))
             return caseload_is_late_note(machine, item)
                        ? rounds_check(target.record, NULL, target.subject, member, item)
                        : STATUS_QUESTION_CLOSED;
@@ -248,11 +248,13 @@ static struct row *subjects_tell(const struct machine *machine, struct row_home 
                                  uint32_t member, const struct hashed_item *hashed) {
     const struct topic_terms *terms = &subjects_topic(machine, row)->terms;
     const struct item_tell *tell = &hashed->item->tell;
+    uint8_t steps[TRACK_HYPOTHESES_MAX] = {0};
+    if (row->is_tracked) track_steps_of(tell->loglik, tell->loglik_count, steps);
     if (row->is_case)
         return row_cast(home, row,
                         (struct row_ballot){member, (int32_t)tell->loglik[0], tell->odds,
                                             juries_juror(machine, row->topic, member)->cast, machine->setting.now_us,
-                                            tell->gap});
+                                            tell->gap, steps});
     struct machine_report report = {.member = member, .told_us = machine->setting.now_us};
     if (topic_is_list(terms)) {
         int64_t last = tell->loglik_count > 1 ? tell->loglik[tell->loglik_count - 1] : 0;
@@ -272,7 +274,7 @@ struct row *subjects_apply(const struct machine *machine, struct row_home home, 
         struct subjects_target target;
         MUST(subjects_target_of(machine, NULL, item, &target));
         row = row_create(home, id, target.topic, subjects_words(&target.record->terms), target.subject);
-        row->is_case = topic_is_calibrated(&target.record->terms);
+        row_take_kind(row, &target.record->terms);
     }
     if (item->kind == ITEM_TELL) return subjects_tell(machine, home, row, member, hashed);
     bool is_tight = machine->setting.charged > accounts_tight(machine->setting.budget);

@@ -29,7 +29,7 @@ struct subjects {
     struct trie trie;
     struct trie empty;            /* the rows without reports, oldest first; never hashed */
     struct trie opening;          /* the rounds whose secret ballots are being opened; likewise */
-    uint64_t due_us;              /* the trie's, after the last block */
+    uint64_t due_us;              /* the trie's or the next overdue answer's, after the last block */
     struct trie_pending *touched; /* by the block that is being executed, in order */
     uint64_t touched_count;
     uint64_t capacity;
@@ -43,6 +43,7 @@ struct subjects {
     struct memo *memos;
     struct trie_run *unhashed; /* rows that were settled or admitted, until subjects_seal */
     struct sealed_ids sealed;
+    struct waiting waiting;
 };
 
 static inline uint64_t subjects_after(uint64_t time_us, uint64_t duration_us) {

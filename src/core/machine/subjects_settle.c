@@ -420,7 +420,7 @@ void subjects_seal(struct machine *machine) {
     CHECK(machine->subjects.touched_count == 0);
     trie_run_finish(machine->subjects.unhashed);
     trie_seal(&machine->subjects.trie);
-    machine->subjects.due_us = trie_next_due_us(&machine->subjects.trie);
+    machine->subjects.due_us = num_min_u64(trie_next_due_us(&machine->subjects.trie), tracks_next_due_us(machine));
     topic_table_seal(&machine->topics, &machine->setting);
 }
 
@@ -430,6 +430,7 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     uint64_t now_us = machine->setting.now_us;
     covers_plant(machine);
     caseload_expire(machine);
+    tracks_step(machine);
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
     subjects_place_terms(machine);

@@ -3,8 +3,8 @@
 #include "wire/field.h"
 #include "wire/juries/round.h"
 
-OUTLET_COVERS(struct subjects,
-              3 * sizeof(struct trie) + 96 + sizeof(struct sealed_ids) + TOPICS_MAX * sizeof(struct cover_tree));
+OUTLET_COVERS(struct subjects, 3 * sizeof(struct trie) + 96 + sizeof(struct sealed_ids) + sizeof(struct waiting) +
+                                   TOPICS_MAX * sizeof(struct cover_tree));
 
 size_t subjects_saved_bytes(const struct row *row) { return 1 + 2 + row->subject_bytes + row_saved_bytes(row); }
 
@@ -25,6 +25,7 @@ void subjects_save(const struct machine *machine, struct outlet *outlet) {
     for (uint32_t kind = 0; kind < 2 && machine->setting.rules >= RULES_ONE_VERDICT; kind++)
         tombstones_save(&machine->tombstones[kind], outlet);
     if (machine->setting.rules >= RULES_DOCKETS) sealed_ids_save(&machine->subjects.sealed, outlet);
+    tracks_save(machine, outlet);
     sweep_save(&machine->sweep, machine_places(machine), outlet);
     extents_save(&machine->extents, outlet);
 }
@@ -42,6 +43,8 @@ static enum status subjects_admit_loaded(struct machine *machine, struct row *ro
     if (belief.height > machine->setting.height || extra.verdict_leaf >= machine->log.count) return STATUS_BAD_VALUE;
     if ((row->reports == 0) != (extra.kept_until_us > 0)) return STATUS_BAD_VALUE;
     if (extra.number >= machine->registry.next_number) return STATUS_BAD_VALUE;
+    struct waiting_question twin;
+    if (machine_find_waiting(machine, &belief.question, &twin)) return STATUS_DUPLICATE;
     if (record_belief_is_round(&belief))
         TRY(rounds_check_loaded(&subjects_topic(machine, row)->terms, row, &belief, &extra));
     subjects_admit(machine, row, &belief, &extra);
@@ -67,9 +70,9 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     const struct topic_terms *terms = &machine->topics.slots[topic].shown.record.terms;
     if (topic_is_series(terms)) TRY(round_subject_read(&terms->series, subject, &name, &start_us));
     struct row_home home = subjects_home(machine);
-    if (topic_is_calibrated(terms)) home.covers = NULL;
+    if (topic_has_cases(terms)) home.covers = NULL;
     struct row *row = row_create(home, &id, topic, subjects_words(terms), subject);
-    row->is_case = topic_is_calibrated(terms);
+    row_take_kind(row, terms);
     if (setting->charged > charged_max) return STATUS_STATE_FULL;
     TRY(row_load(subjects_home(machine), &row, terms, machine_roster(machine), setting->now_us,
                  charged_max - setting->charged, reader));
@@ -98,6 +101,7 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     for (uint32_t kind = 0; kind < 2 && machine->setting.rules >= RULES_ONE_VERDICT; kind++)
         TRY(tombstones_load(&machine->tombstones[kind], reader));
     if (machine->setting.rules >= RULES_DOCKETS) TRY(sealed_ids_load(&machine->subjects.sealed, reader, pages));
+    TRY(tracks_load(machine, reader, pages));
     TRY(sweep_load(&machine->sweep, machine_places(machine), machine->setting.now_us, reader));
     TRY(subjects_load_rows(machine, reader, pages));
     subjects_place_terms(machine);

@@ -85,7 +85,14 @@ enum status topic_table_find(const struct topic_table *table, struct slice name,
 
 /* Proposals. */
 
+/* Each question that has begun must get its row, so there is always a deadline. */
+static enum status topic_check_tracked(const struct topic_terms *terms) {
+    const bool has_times = terms->lifetime_us > 0 && terms->terms.window_us > 0 && terms->jury.deadline_us > 0;
+    return has_times && !terms->jury.is_early ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
 static enum status topic_check_kind(const struct topic_terms *terms) {
+    if (topic_is_tracked(terms)) return topic_check_tracked(terms);
     return topic_is_jury(terms)     ? jury_check(terms)
            : topic_is_series(terms) ? series_check(terms)
                                     : listing_check(terms);
@@ -174,12 +181,13 @@ static void topic_begin(struct topic_table *table, const struct setting *setting
     topic_adopt(table, slot, bytes, setting->height);
     if (setting->rules < RULES_CALIBRATED) return;
     struct record_topic *record = &table->slots[slot].shown.record;
-    bool has_caseload = setting->rules >= RULES_DOCKETS && topic_is_calibrated(&record->terms);
+    bool has_caseload = setting->rules >= RULES_DOCKETS && topic_has_cases(&record->terms);
     record->caseload = (struct caseload){.since_height = has_caseload ? setting->height : 0};
     record->checks = (struct check_history){0};
     table->slots[slot].boxes = (struct boxes){0};
     table->slots[slot].checks = (struct checks){0};
     table->slots[slot].docket = (struct docket){.decided = 0};
+    if (topic_is_tracked(&record->terms)) table->slots[slot].tracked.track.record.since_height = 0;
     for (uint32_t m = 0; m < table->members; m++)
         table->voters[m].jurors[slot] = (struct juror){.since_height = setting->height};
 }
@@ -208,6 +216,7 @@ static void topic_carry_out(struct topic_table *table, const struct setting *set
                     &topic->former);
     topic_adopt(table, slot, hashed->bytes, setting->height);
     if (topic->former.terms.terms.one_in != topic->shown.record.terms.terms.one_in) topic_forget_dissent(table, slot);
+    if (!tracks_go_on(&topic->former.terms, &topic->shown.record.terms)) topic->tracked.track.record.since_height = 0;
 }
 
 enum status topic_table_propose(struct topic_table *table, const struct setting *setting, uint32_t member,
@@ -424,6 +433,7 @@ static enum status topic_load(struct topic_table *table, uint32_t slot, const st
     if (topic_is_calibrated(&item.topic.terms) && setting->rules < RULES_CALIBRATED) return STATUS_BAD_VALUE;
     if (jury_has_timing(&item.topic.terms.jury) && setting->rules < RULES_DOCKETS) return STATUS_BAD_VALUE;
     if (topic_has_checkers(&item.topic.terms) && setting->rules < RULES_SPOT_CHECKS) return STATUS_BAD_VALUE;
+    if (topic_is_tracked(&item.topic.terms) && setting->rules < RULES_TRACKS) return STATUS_BAD_VALUE;
     if (slot == 0 && !topic_is_list(&item.topic.terms)) return STATUS_BAD_VALUE;
     if (topic_table_search(table, item.topic.name, &other) == STATUS_OK) return STATUS_DUPLICATE;
     topic_adopt(table, slot, bytes, height);

@@ -12,6 +12,7 @@
 #include "machine/juries/checks.h"
 #include "machine/juries/jury_reads.h"
 #include "machine/questions/question_entry.h"
+#include "machine/questions/tracks.h"
 #include "machine/topic_reads.h"
 
 /* A vote is for the situation in which it was cast: it lapses after 30 days. */
@@ -47,6 +48,7 @@ struct topic_slot {
     struct checks checks;
     uint8_t box[BALLOT_BOX_CASES_BYTES_MAX]; /* the one that is being filled */
     struct open_check open;
+    struct topic_track tracked; /* of a topic of questions */
 };
 
 static inline bool topic_has_open_check(const struct topic_slot *topic) {

@@ -50,6 +50,7 @@ static enum status said_twice(enum item_kind kind) {
     case ITEM_ANSWER:
     case ITEM_TOPIC:
     case ITEM_CHECK:
+    case ITEM_TRUTH:
     case ITEM_RECONFIGURE:
     case ITEM_LEVEL: return STATUS_DUPLICATE;
     case ITEM_REVEAL: return STATUS_OPENED;

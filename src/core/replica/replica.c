@@ -215,6 +215,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
         replica_retry_held(r); /* clocks that were ahead may no longer be */
         replica_answer_challenge(r);
         replica_join_draws(r);
+        replica_draw_questions(r);
         replica_tell_time(r);
         replica_wait_tick(r);
         replica_gap_tick(r);

@@ -702,6 +702,8 @@ bool replica_take_borrowed(struct replica *r, uint32_t from, struct slice leaf, 
 
 /* check_draw.c: commits and reveals wherever it is this member's turn. */
 void replica_join_draws(struct replica *r);
+/* question_draw.c: publishes the draws that this member owes as a checker. */
+void replica_draw_questions(struct replica *r);
 
 /* backfill.c */
 void replica_backfill_tick(struct replica *r);

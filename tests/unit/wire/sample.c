@@ -254,7 +254,8 @@ void sample_item(struct prng *prng, struct sample_texts *texts, struct item *ret
                                            ITEM_LEVEL, ITEM_RECONFIGURE, ITEM_REVEAL,  ITEM_CLOSE_FAMILY, ITEM_TOPIC};
     *ret_item = (struct item){.kind = kinds[prng_below(prng, sizeof kinds / sizeof kinds[0])]};
     switch (ret_item->kind) {
-    case ITEM_CHECK: break; /* test_group_check.c has those */
+    case ITEM_CHECK:        /* test_group_check.c has those */
+    case ITEM_TRUTH: break; /* and test_track_record.c these */
     case ITEM_ASK: sample_ask(prng, texts, &ret_item->ask); break;
     case ITEM_TELL: sample_tell(prng, texts, &ret_item->tell); break;
     case ITEM_RETRACT:

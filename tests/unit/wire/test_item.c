@@ -472,7 +472,7 @@ static void counts_of_logliks_beyond_their_limits_then_refused(void **state) {
 
 static void unknown_kind_then_refused(void **state) {
     (void)state;
-    struct item item = {.kind = (enum item_kind)(ITEM_CHECK + 1)};
+    struct item item = {.kind = (enum item_kind)(ITEM_TRUTH + 1)};
     struct slice bytes;
     assert_int_equal(item_valid(&item), STATUS_BAD_VALUE);
     for (uint8_t kind = 0; kind < 24; kind++) {

@@ -17,6 +17,8 @@ struct docket_row docket_row_of(const struct record_belief *verdict) {
                                .is_decided = is_decided,
                                .outcome = is_decided ? verdict->top : 0,
                                .odds = verdict->odds,
+                               .is_tracked = record_belief_is_tracked(verdict),
+                               .reason = verdict->reason,
                                .ballots = (uint32_t)verdict->items,
                                .heads = verdict->heads,
                                .one_in = verdict->terms.one_in,
@@ -24,17 +26,31 @@ struct docket_row docket_row_of(const struct record_belief *verdict) {
 }
 
 void docket_row_put(struct writer *writer, const struct docket_row *row) {
-    const uint64_t numbers[] = {row->odds, row->ballots, row->heads, row->one_in, row->time_s};
+    const uint64_t numbers[] = {row->ballots, row->heads, row->one_in, row->time_s};
     writer_put(writer, row->subject.data, row->subject.bytes);
     writer_put_u8(writer, '\t');
     if (row->is_decided)
         writer_put_decimal(writer, row->outcome);
     else
         writer_put_u8(writer, '-');
+    writer_put_u8(writer, '\t');
+    if (row->is_tracked)
+        writer_put_text(writer, track_reason_name(row->reason));
+    else
+        writer_put_decimal(writer, row->odds);
     for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
         writer_put_u8(writer, '\t');
         writer_put_decimal(writer, numbers[i]);
     }
+}
+
+static enum status docket_read_grounds(struct slice text, struct docket_row *row) {
+    if (text.bytes > 0 && text.data[0] >= '0' && text.data[0] <= '9')
+        return line_count(text, 0, UINT32_MAX, &row->odds);
+    row->is_tracked = true;
+    for (row->reason = REASON_NONE; row->reason < TRACK_REASONS; row->reason++)
+        if (slice_equal(text, slice_of_text(track_reason_name(row->reason)))) return STATUS_OK;
+    return STATUS_BAD_FORMAT;
 }
 
 enum status docket_row_read(struct slice line, struct docket_row *ret_row) {
@@ -43,12 +59,13 @@ enum status docket_row_read(struct slice line, struct docket_row *ret_row) {
     if (!field_text_valid(row.subject, SUBJECT_BYTES_MAX)) return STATUS_BAD_FORMAT;
     row.is_decided = !slice_equal(outcome, slice_of_text("-"));
     if (row.is_decided) TRY(line_count(outcome, 0, HYPOTHESES_MAX - 1, &row.outcome));
-    TRY(line_count(line_take_until(&line, '\t'), 0, UINT32_MAX, &row.odds));
+    TRY(docket_read_grounds(line_take_until(&line, '\t'), &row));
     TRY(line_count(line_take_until(&line, '\t'), 1, MEMBERS_MAX, &row.ballots));
     TRY(line_count(line_take_until(&line, '\t'), row.ballots, MEMBERS_MAX, &row.heads));
     TRY(line_count(line_take_until(&line, '\t'), ONE_IN_MIN, ONE_IN_MAX, &row.one_in));
     TRY(line_decimal(line, &row.time_s));
-    if (row.time_s > UINT64_MAX / 1000000 || row.is_decided != (row.odds >= row.one_in)) return STATUS_BAD_VALUE;
+    const bool has_grounds = row.is_tracked ? row.reason == REASON_NONE : row.odds >= row.one_in;
+    if (row.time_s > UINT64_MAX / 1000000 || row.is_decided != has_grounds) return STATUS_BAD_VALUE;
     *ret_row = row;
     return STATUS_OK;
 }

@@ -3,6 +3,7 @@
  * (docs/clients/formats.md, "Dockets"). The certificate of one verdict then proves all the rows before it.
  *
  *     row    subject TAB outcome or "-" TAB odds TAB ballots TAB heads TAB one_in TAB seconds since 1970
+ *            a question with a track record has the name of its reason in place of the odds
  *     hash   SHA-256(the hash before || row), from 32 zeros
  *     entry  [number, decided, the hash before, previous leaf, skip leaf, [[place, vote, odds] ...]]
  *
@@ -18,12 +19,14 @@ struct docket_row {
     bool is_decided;
     uint32_t outcome; /* the index of a hypothesis; 0 unless it is decided */
     uint32_t odds;    /* that a majority reached */
+    bool is_tracked;  /* then it has this in place of the odds: */
+    enum track_reason reason;
     uint32_t ballots; /* abstentions included */
     uint32_t heads;   /* these three as the case was sealed */
     uint32_t one_in;
     uint64_t time_s;
 };
-enum { DOCKET_ROW_BYTES_MAX = SUBJECT_BYTES_MAX + 64 };
+enum { DOCKET_ROW_BYTES_MAX = SUBJECT_BYTES_MAX + 72 };
 
 /* Of a sealed case. The subject is borrowed. */
 struct docket_row docket_row_of(const struct record_belief *verdict);
@@ -48,7 +51,7 @@ bool docket_position_is(const struct docket_position *position, struct slice tex
 struct docket_ballot {
     uint32_t member;
     int32_t vote;  /* as in wire/juries/round.h */
-    uint32_t odds; /* 0 for an abstention */
+    uint32_t odds; /* 0 for an abstention; in a topic of questions, the steps by which the report favours its vote */
 };
 
 struct docket_entry {
@@ -64,7 +67,7 @@ enum { DOCKET_ENTRY_BYTES_MAX = 80 + 10 * MEMBERS_MAX };
 static inline uint64_t docket_skip(uint64_t number) { return number & (number - 1); }
 
 void docket_entry_put(struct writer *writer, const struct docket_entry *entry);
-/* STATUS_BAD_TYPE for anything but a calibrated jury's verdict from the log. `ret_entry` is undefined on failure. */
+/* STATUS_BAD_TYPE for anything but a case's verdict from the log. `ret_entry` is undefined on failure. */
 enum status docket_entry_of(const struct record_belief *verdict, struct docket_entry *ret_entry) MUST_USE;
 struct docket_position docket_position_after(const struct docket_entry *entry, const struct record_belief *verdict);
 

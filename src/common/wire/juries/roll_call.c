@@ -25,7 +25,8 @@ enum status roll_seal_of(const struct record_belief *verdict, struct roll_seal *
     struct reader reader = reader_of(verdict->later.bytes);
     struct later_fields entry;
     uint32_t count, place;
-    if (!record_belief_is_case(verdict) || verdict->later.count < 2) return STATUS_BAD_TYPE;
+    if (!record_belief_is_case(verdict) || record_belief_is_tracked(verdict) || verdict->later.count < 2)
+        return STATUS_BAD_TYPE;
     TRY(later_take(&reader, 1, &entry));
     TRY(cbor_take_array_exactly(&reader, ROLL_SEAL_FIELDS));
     TRY(cbor_take_hash(&reader, &ret_seal->before));

@@ -14,6 +14,8 @@
 #define ROUND_READING    "reading"
 #define ROUND_VOTE       "vote"
 #define ROUND_COMMITMENT "commitment"
+/* That of a report in a topic of questions, which has no value but a log-likelihood for each hypothesis. */
+#define ROUND_REPORT "report"
 /* That of a late note: a ballot on a sealed case of an early jury, which only shows that its member still votes. */
 #define ROUND_LATE "late"
 

@@ -183,13 +183,18 @@ static void caseload_settle_sealed(struct case_file *file, bool is_new, bool mus
 static void caseload_seal(struct case_file *file, bool has_quorum) {
     struct machine *machine = file->machine;
     struct record_belief *verdict = &file->belief;
-    verdict->status = juries_judge(machine, file->row, has_quorum, verdict) ? QUESTION_DECIDED : QUESTION_UNDECIDED;
+    struct track_seal seal;
+    const bool is_tracked = file->row->is_tracked;
+    const bool is_decided = is_tracked ? tracks_judge(machine, file->row, has_quorum, verdict, &seal)
+                                       : juries_judge(machine, file->row, has_quorum, verdict);
+    verdict->status = is_decided ? QUESTION_DECIDED : QUESTION_UNDECIDED;
     verdict->is_closed = true;
     verdict->verdict_height = machine->setting.height;
     verdict->verdict_time_us = machine->setting.now_us;
     caseload_date(file);
     attendance_on_end(machine, file->row, has_quorum);
     file->extra.verdict_leaf = juries_enter(machine, file->row, verdict, file->ports);
+    if (is_tracked) tracks_await(machine, &seal);
     file->extra.until_us = 0;
     file->extra.clock.stage = CASE_SEALED;
     file->extra.clock.boxed_as = boxes_expect(machine, file->topic, has_quorum, file->row->reports < verdict->heads);

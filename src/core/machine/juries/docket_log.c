@@ -5,6 +5,8 @@
 #include "machine/state.h"
 #include "wire/juries/roll_call.h"
 
+_Static_assert((int)DOCKET_ENTRY_BYTES_MAX + TRACK_RECORD_BYTES_MAX <= (int)LATER_BYTES_MAX, "both are later fields");
+
 static void docket_log_name_jurors(struct machine *machine) {
     const struct roster *roster = &machine->membership.roster;
     struct roll_seal *seal = &machine->jurors;
@@ -26,8 +28,9 @@ static void docket_log_call_roll(struct machine *machine, struct docket *docket,
     docket->called = roll_hash_after(&machine->jurors, entry);
 }
 
-uint64_t docket_log_append(struct machine *machine, struct docket *docket, struct docket_entry *entry,
+uint64_t docket_log_append(struct machine *machine, struct topic_slot *topic, struct docket_entry *entry,
                            struct record_belief *verdict, const struct machine_ports *ports) {
+    struct docket *docket = &topic->docket;
     const bool has_call = machine->setting.rules >= RULES_BALLOTS;
     uint8_t bytes[LATER_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
@@ -36,7 +39,10 @@ uint64_t docket_log_append(struct machine *machine, struct docket *docket, struc
     entry->previous_leaf = docket_leaf(docket, docket->sealed.number);
     entry->skip_leaf = docket_leaf(docket, docket_skip(docket->sealed.number + 1));
     docket_entry_put(&writer, entry);
-    if (has_call) docket_log_call_roll(machine, docket, entry, &writer);
+    if (record_belief_is_tracked(verdict))
+        track_record_put(&writer, &topic->shown.record.terms.track, &topic->tracked.track.record);
+    else if (has_call)
+        docket_log_call_roll(machine, docket, entry, &writer);
     CHECK(writer_status(&writer) == STATUS_OK);
     verdict->later = (struct later_fields){has_call ? 2 : 1, writer_slice(&writer)};
     uint64_t leaf = machine_append_verdict(machine, verdict, ports);

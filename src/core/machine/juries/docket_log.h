@@ -5,8 +5,10 @@
 
 #include "machine/juries/jury_reads.h"
 
+struct topic_slot;
+
 /* Completes an entry that has its ballots, and logs the verdict with it. Returns the leaf. */
-uint64_t docket_log_append(struct machine *machine, struct docket *docket, struct docket_entry *entry,
+uint64_t docket_log_append(struct machine *machine, struct topic_slot *topic, struct docket_entry *entry,
                            struct record_belief *verdict, const struct machine_ports *ports);
 
 void docket_log_save(const struct machine *machine, const struct docket *docket, struct outlet *outlet);

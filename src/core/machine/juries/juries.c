@@ -12,13 +12,14 @@ struct juror *juries_juror(const struct machine *machine, uint32_t topic, uint32
 }
 
 static bool juries_have_slot(const struct machine *machine, uint32_t slot) {
-    return machine->setting.rules >= RULES_CALIBRATED && topic_table_has(&machine->topics, slot) &&
-           topic_is_jury(&machine->topics.slots[slot].shown.record.terms);
+    if (machine->setting.rules < RULES_CALIBRATED || !topic_table_has(&machine->topics, slot)) return false;
+    const struct topic_terms *terms = &machine->topics.slots[slot].shown.record.terms;
+    return topic_is_jury(terms) || topic_is_tracked(terms);
 }
 
 bool juries_have_caseload(const struct machine *machine, uint32_t slot) {
     return machine->setting.rules >= RULES_DOCKETS && topic_table_has(&machine->topics, slot) &&
-           topic_is_calibrated(&machine->topics.slots[slot].shown.record.terms);
+           topic_has_cases(&machine->topics.slots[slot].shown.record.terms);
 }
 
 /* It is not silent for missing cases that began before it came. */
@@ -27,6 +28,7 @@ void juries_admit(struct machine *machine, uint32_t member) {
         if (juries_have_slot(machine, slot))
             *juries_juror(machine, slot, member) =
                 (struct juror){.since_height = machine->setting.height + 1, .active_us = machine->setting.now_us};
+    tracks_admit(machine, member);
 }
 
 /* Open cases. */
@@ -100,7 +102,7 @@ void juries_count_answer(struct machine *machine, uint32_t topic, const struct r
         verdict->status == QUESTION_DECIDED && ballot.vote >= 0 && (uint32_t)ballot.vote != verdict->top;
     juror->answered++;
     juror->contradicted += contradicts;
-    if (record_belief_is_case(verdict))
+    if (record_belief_is_case(verdict) && !record_belief_is_tracked(verdict))
         juror_on_ballot(juror, machine_juror_terms(machine, &verdict->terms), ballot.number,
                         contradicts ? ballot.odds : 0);
 }
@@ -133,12 +135,14 @@ uint64_t juries_enter(struct machine *machine, const struct row *row, struct rec
     if (!juries_have_slot(machine, row->topic)) return 0;
     entry.ballots_count = row->reports;
     for (uint32_t i = 0; i < row->reports; i++) {
-        const struct row_ballot ballot = (row->is_case ? row_ballot : juries_plain_ballot)(row, i);
+        const struct row_ballot ballot = row->is_tracked ? tracks_leaning(machine, row, i)
+                                                         : (row->is_case ? row_ballot : juries_plain_ballot)(row, i);
         juries_count_answer(machine, row->topic, verdict, ballot);
         entry.ballots[i] = (struct docket_ballot){ballot.member, ballot.vote, ballot.odds};
     }
     docket->decided += verdict->status == QUESTION_DECIDED;
-    if (record_belief_is_case(verdict)) return docket_log_append(machine, docket, &entry, verdict, ports);
+    if (record_belief_is_case(verdict))
+        return docket_log_append(machine, &machine->topics.slots[row->topic], &entry, verdict, ports);
     docket->sealed.number++;
     return 0;
 }
@@ -173,7 +177,8 @@ uint64_t machine_stalled_for(const struct machine *machine, struct slice topic, 
 }
 
 bool machine_is_sealed_case(const struct machine *machine, const struct question_id *id) {
-    return sealed_ids_have(&machine->subjects.sealed, id);
+    struct waiting_question one;
+    return sealed_ids_have(&machine->subjects.sealed, id) || waiting_find(&machine->subjects.waiting, id, &one);
 }
 
 /* Snapshots. */

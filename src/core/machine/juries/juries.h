@@ -7,7 +7,7 @@
 #include "machine/juries/jury_reads.h"
 #include "machine/row.h"
 
-/* Whether the slot holds a calibrated jury under RULES_DOCKETS. */
+/* Whether the slot holds a calibrated jury under RULES_DOCKETS, or a topic of questions. */
 bool juries_have_caseload(const struct machine *machine, uint32_t slot);
 struct juror *juries_juror(const struct machine *machine, uint32_t topic, uint32_t member);
 /* Begins the records of a place's new holder. */

@@ -16,6 +16,7 @@ enum { ROUND_HIDDEN = BALLOT_ABSTAINS - 1, ROUND_COMMITMENT_WORDS = HASH_BYTES /
 /* The time is a word too. A row's charge covers its log-odds by its words, so a jury has one for each. */
 uint32_t rounds_words(const struct topic_terms *terms) {
     if (topic_has_checkers(terms)) return ROW_GAP_WORD + 1;
+    if (topic_is_tracked(terms)) return 1 + (terms->hypotheses_count + 7) / 8;
     return topic_is_jury(terms) && !topic_is_calibrated(terms) ? terms->hypotheses_count + ROUND_COMMITMENT_WORDS : 2;
 }
 
@@ -31,10 +32,18 @@ static int64_t rounds_commitment_word(const struct hash *commitment, size_t i) {
 
 /* Items. */
 
+/* A bare ratio would leave it to the order of the hypotheses what it means. */
+static enum status rounds_check_logliks(const struct topic_terms *terms, const struct item_tell *tell) {
+    if (tell->is_value) return STATUS_WANTS_HYPOTHESES;
+    if (!report_marks_are_plain(&tell->marks)) return STATUS_NOT_ALLOWED;
+    return tell->loglik_count == terms->hypotheses_count ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
+}
+
 static enum status rounds_check_form(const struct topic_terms *terms, struct slice subject,
                                      const struct item_tell *tell) {
     struct slice name;
     uint64_t start_us;
+    if (topic_is_tracked(terms)) return rounds_check_logliks(terms, tell);
     if ((tell->odds > 0) != (topic_is_calibrated(terms) && tell->loglik[0] >= 0) ||
         (tell->gap > 0 && !topic_has_checkers(terms)))
         return topic_is_series(terms) ? STATUS_WANTS_NUMBER : STATUS_WANTS_VOTE;
@@ -103,6 +112,8 @@ enum status rounds_check_loaded(const struct topic_terms *terms, const struct ro
         if ((!row->is_case && memcmp(report.tag, no_tag, sizeof no_tag) != 0) || !rounds_is_value(value))
             return STATUS_BAD_VALUE;
         if (row->is_case && row_ballot(row, i).gap > BALLOT_GAP_MAX) return STATUS_BAD_VALUE;
+        for (uint32_t h = 0; row->is_tracked && h < terms->hypotheses_count; h++)
+            if (row_steps(row, i)[h] > TRACK_STEPS_MAX) return STATUS_BAD_VALUE;
         if (topic_is_jury(terms) && (value < least || value >= terms->hypotheses_count)) return STATUS_BAD_VALUE;
     }
     if (row->reports == 0 && row->stage != CASE_NAMED) return STATUS_BAD_VALUE;
@@ -110,8 +121,9 @@ enum status rounds_check_loaded(const struct topic_terms *terms, const struct ro
         extra->closed_height > belief->height)
         return STATUS_BAD_VALUE;
     if (extra->closed_height > 0 && (belief->is_closed || !terms->jury.is_secret)) return STATUS_BAD_VALUE;
-    if (topic_is_calibrated(terms) && !record_case_valid(belief)) return STATUS_BAD_VALUE;
-    if (topic_is_jury(terms)) return STATUS_OK;
+    if (topic_has_cases(terms) && !record_case_valid(belief)) return STATUS_BAD_VALUE;
+    if (topic_is_tracked(terms) && belief->is_closed) return STATUS_BAD_VALUE;
+    if (!topic_is_series(terms)) return STATUS_OK;
     return belief->tolerance > 0 && rounds_is_value(belief->value) ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
@@ -156,7 +168,7 @@ bool rounds_evaluate(const struct machine *machine, const struct row *row, const
     struct machine_round round;
     struct question_result result;
     const int64_t *strengths = machine->topics.slots[row->topic].strengths;
-    if (topic_is_calibrated(terms)) return false;
+    if (topic_has_cases(terms)) return false;
     rounds_read(machine, row, extra, &round);
     if (topic_is_series(terms))
         belief->tolerance = series_evaluate(terms, &context, &round.heard, round.values, &result);

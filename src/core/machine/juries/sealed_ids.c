@@ -15,7 +15,7 @@ static uint32_t sealed_pages_max(uint64_t budget) {
 size_t sealed_ids_bytes(uint64_t budget) {
     size_t pages = sealed_pages_max(budget), ids = pages * SEALED_PAGE_IDS;
     return arena_rounded(pages * sizeof(struct sealed_page)) + arena_rounded(ids * sizeof(struct question_id)) +
-           2 * arena_rounded(ids * sizeof(uint32_t));
+           id_chains_bytes(ids);
 }
 
 static struct question_id *sealed_first_id(const struct sealed_ids *set, uint32_t page) {
@@ -30,18 +30,8 @@ static bool sealed_is_full(const struct sealed_page *page) { return page->count 
 
 /* Chains. */
 
-static uint32_t *sealed_chain_of(const struct sealed_ids *set, const struct question_id *id) {
-    uint64_t words[2], key[2];
-    memcpy(words, id->bytes, sizeof words);
-    memcpy(key, set->key->bytes, sizeof key);
-    uint128 product = (uint128)(words[0] ^ key[0]) * (words[1] ^ key[1]);
-    return &set->chains[(uint32_t)(product >> 64 ^ product) & (set->chains_count - 1)];
-}
-
 static void sealed_link(struct sealed_ids *set, uint32_t index) {
-    uint32_t *chain = sealed_chain_of(set, &set->ids[index]);
-    set->older[index] = *chain;
-    *chain = index + 1;
+    id_chains_link(&set->chains, &set->ids[index], index);
 }
 
 static void sealed_link_page(struct sealed_ids *set, uint32_t page) {
@@ -49,29 +39,22 @@ static void sealed_link_page(struct sealed_ids *set, uint32_t page) {
 }
 
 static void sealed_unlink_page(struct sealed_ids *set, uint32_t page) {
-    for (uint32_t index = page * SEALED_PAGE_IDS, end = index + set->pages[page].count; index < end; index++) {
-        uint32_t *link = sealed_chain_of(set, &set->ids[index]);
-        while (*link != index + 1) link = &set->older[*link - 1];
-        *link = set->older[index];
-    }
+    for (uint32_t index = page * SEALED_PAGE_IDS, end = index + set->pages[page].count; index < end; index++)
+        id_chains_unlink(&set->chains, &set->ids[index], index);
 }
 
-/* The chains double as ids come, so that memory is touched only as it is needed. */
 static void sealed_link_all(struct sealed_ids *set) {
-    for (set->chains_count = 1; 2 * set->chains_count <= set->count;) set->chains_count *= 2;
-    memset(set->chains, 0, set->chains_count * sizeof *set->chains);
+    id_chains_clear(&set->chains, set->count);
     for (uint32_t page = 0; page < set->pages_count; page++) sealed_link_page(set, page);
 }
 
 void sealed_ids_move(struct sealed_ids *set, struct arena *arena, uint64_t budget, const struct hash *key) {
     const struct sealed_ids before = *set;
-    set->key = key;
     set->pages_max = sealed_pages_max(budget);
     size_t ids = (size_t)set->pages_max * SEALED_PAGE_IDS;
     set->pages = arena_need(arena, set->pages_max * sizeof *set->pages);
     set->ids = arena_need(arena, ids * sizeof *set->ids);
-    set->older = arena_need(arena, ids * sizeof *set->older);
-    set->chains = arena_need(arena, ids * sizeof *set->chains);
+    id_chains_init(&set->chains, arena, ids, key);
     for (uint32_t page = 0; page < set->pages_count; page++) {
         set->pages[page] = before.pages[page];
         memcpy(sealed_first_id(set, page), sealed_first_id(&before, page), sealed_bytes_of(set, page).bytes);
@@ -80,7 +63,7 @@ void sealed_ids_move(struct sealed_ids *set, struct arena *arena, uint64_t budge
 }
 
 bool sealed_ids_have(const struct sealed_ids *set, const struct question_id *id) {
-    for (uint32_t link = *sealed_chain_of(set, id); link > 0; link = set->older[link - 1])
+    for (uint32_t link = *id_chains_head(&set->chains, id); link > 0; link = set->chains.older[link - 1])
         if (question_id_equal(&set->ids[link - 1], id)) return true;
     return false;
 }
@@ -118,7 +101,7 @@ static void sealed_begin_page(struct sealed_ids *set, uint32_t topic) {
 
 void sealed_ids_add(struct sealed_ids *set, uint32_t topic, const struct question_id *id, uint64_t until_us,
                     bool is_current) {
-    if (set->count >= 2 * set->chains_count) sealed_link_all(set);
+    if (id_chains_are_crowded(&set->chains, set->count)) sealed_link_all(set);
     if (set->filling[topic] == 0) sealed_begin_page(set, topic);
     uint32_t place = set->filling[topic] - 1;
     struct sealed_page *page = &set->pages[place];
@@ -148,7 +131,7 @@ void sealed_ids_expire(struct sealed_ids *set, uint64_t topics, uint64_t now_us)
 /* Snapshots. */
 
 OUTLET_COVERS(struct sealed_page, 56);
-OUTLET_COVERS(struct sealed_ids, 56 + 8 * TOPICS_MAX);
+OUTLET_COVERS(struct sealed_ids, 64 + 8 * TOPICS_MAX);
 
 void sealed_ids_save(const struct sealed_ids *set, struct outlet *outlet) {
     outlet_put_u32(outlet, set->pages_count);
@@ -174,13 +157,8 @@ void sealed_ids_save_pages(const struct sealed_ids *set, struct outlet *outlet) 
 }
 
 void sealed_ids_each_page(const struct sealed_ids *set, const struct pages_visitor *visitor) {
-    for (uint32_t i = 0; i < set->pages_count; i++) {
-        const struct hash *leaf = &set->pages[i].leaf;
-        if (!sealed_is_full(&set->pages[i])) continue;
-        if (visitor->store != NULL && !visitor->store(visitor->context, visitor->height, leaf, slice_of(NULL, 0)))
-            (void)visitor->store(visitor->context, visitor->height, leaf, sealed_bytes_of(set, i));
-        visitor->shared(visitor->context, leaf);
-    }
+    for (uint32_t i = 0; i < set->pages_count; i++)
+        if (sealed_is_full(&set->pages[i])) pages_visit(visitor, &set->pages[i].leaf, sealed_bytes_of(set, i));
 }
 
 static enum status sealed_load_page(struct sealed_ids *set, struct reader *reader, struct reader *pages) {

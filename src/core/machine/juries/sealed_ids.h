@@ -9,6 +9,7 @@
 #ifndef MACHINE_SEALED_IDS_H
 #define MACHINE_SEALED_IDS_H
 
+#include "machine/juries/id_chains.h"
 #include "machine/pages.h"
 
 enum { SEALED_PAGE_IDS = SNAPSHOT_CHUNK_BYTES / QUESTION_ID_BYTES };
@@ -22,15 +23,13 @@ struct sealed_page {
     struct hash leaf; /* once it is full */
 };
 
-/* The order of the pages is part of the state, and the hash chains are not. A link is an index into `ids` plus one, or 0. */
+/* The order of the pages is part of the state, and the hash chains are not. */
 struct sealed_ids {
     struct sealed_page *pages;
     struct question_id *ids; /* page by page */
-    uint32_t *older;         /* for each id, a link to the next in its chain */
-    uint32_t *chains;
-    const struct hash *key; /* so that nobody can choose subjects that collide */
+    struct id_chains chains;
     uint32_t pages_count, pages_max;
-    uint32_t count, chains_count;
+    uint32_t count;
     uint32_t filling[TOPICS_MAX]; /* by slot: its page plus one, or 0 */
     uint32_t current[TOPICS_MAX]; /* by slot: the sum over its pages */
 };

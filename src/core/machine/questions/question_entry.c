@@ -195,6 +195,7 @@ const struct question_id *entry_of_item(const struct item *item) {
     case ITEM_LEVEL:
     case ITEM_TOPIC:
     case ITEM_CHECK:
+    case ITEM_TRUTH:
     case ITEM_CLOSE_FAMILY: break;
     }
     CHECK(false); /* the machine asks only for items that name a question */

@@ -290,6 +290,7 @@ static void improvise_item(struct improviser *x, struct item *item) {
     case ITEM_CLOSE_FAMILY: item->close_family.family = improvise_family(x); break;
     case ITEM_TOPIC: improvise_topic(x, item); break;
     case ITEM_CHECK: improvise_check(x, item); break;
+    case ITEM_TRUTH: item->truth.question = improvise_question(x).question; break;
     }
 }
 

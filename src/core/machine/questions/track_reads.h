@@ -1,0 +1,20 @@
+/* What readers can learn of a topic with a track record, and of the questions that its checker may still answer. */
+#ifndef MACHINE_TRACK_READS_H
+#define MACHINE_TRACK_READS_H
+
+#include "machine/machine.h"
+#include "machine/questions/waiting.h"
+
+/* The topic must exist, and be of the kind "question" (checked). All results are valid until the next execution. */
+const struct track *machine_track(const struct machine *machine, struct slice topic);
+
+/* These two give an entry with the whole of its number, which is that of its row in the docket. */
+bool machine_find_waiting(const struct machine *machine, const struct question_id *id,
+                          struct waiting_question *ret_one);
+/* As waiting_next. The order is that of sealing, except that a verdict moves to the end when it becomes overdue. */
+bool machine_waiting_next(const struct machine *machine, struct slice topic, bool undrawn_only,
+                          struct waiting_question *one);
+/* When its answer becomes overdue, unless it is so already. It can be corrected until then. */
+uint64_t machine_waiting_until_us(const struct machine *machine, const struct waiting_question *one);
+
+#endif
