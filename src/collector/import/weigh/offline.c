@@ -77,7 +77,7 @@ enum status input_grouped_rows(struct importer *importer, struct input *input, s
     layouts_print_warnings(importer);
     input_note_unanswered(importer, reading);
     tally_add_evidence(&tally, reading);
-    if (reading->checked != NULL) { /* most rows were passed over, so there is nothing to count */
+    if (upload_takes_written(reading)) { /* only the receiver knows which rows count */
         if (!importer->is_json && reading->checked_column.text[0] != '\0')
             importer_note(importer, "%s: the truth is in the column \"%s\"", input->name,
                           reading->checked_column.text);

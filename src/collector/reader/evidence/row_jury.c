@@ -137,12 +137,32 @@ static enum status jury_take_truth(const struct row_work *work, struct predictio
                                                                              : STATUS_OK;
 }
 
+/* A checker's answer need not be a class, so its receiver gets the word too. */
+static enum status jury_put_written(struct row_work *work, struct prediction *prediction, struct upload *upload) {
+    const struct evidence_row *row = work->row;
+    const uint32_t column = row_answer_column(row);
+    if (column == LAYOUT_NONE || (row->roles[column] != COLUMN_TRUTH && row->spreads > 1))
+        return blame_line(work->blame, prediction->line, STATUS_MISSING,
+                          "no one column has the answers; name it with --column truth=NAME");
+    const enum status status = row_read_label(work, column, &prediction->truth);
+    if (row->layout.is_exact) TRY(status);
+    if (status != STATUS_OK) prediction->truth = PLAIN_NO_VOTE;
+    prediction->written_truth = scan_trim(row->record->values[column]);
+    if (work->reading->is_tracked)
+        prediction->written_truth =
+            guide_map(work->reading->guide, row->record->columns[column], prediction->written_truth);
+    layouts_note_vote(row, work->reading, prediction);
+    (void)names_add(&work->reading->checked_column, row->record->columns[column].name);
+    return work->reading->predict(work->reading->context, prediction, upload, work->blame);
+}
+
 static enum status jury_put_checked(struct row_work *work, struct jury_names *names, struct row_vote *vote,
                                     struct upload *upload) {
     const struct evidence_row *row = work->row;
     struct prediction *prediction = &vote->prediction;
     const uint32_t column = row_answer_column(row);
     TRY(jury_take_names(work, names, prediction));
+    if (work->reading->is_tracked) return jury_put_written(work, prediction, upload);
     /* A sample marks some subjects with an apostrophe, which other tools keep. */
     struct slice bare = prediction->subject;
     const bool is_wanted = dictionary_find(work->reading->checked, bare) != NULL ||
@@ -153,16 +173,7 @@ static enum status jury_put_checked(struct row_work *work, struct jury_names *na
         return STATUS_OK;
     }
     prediction->subject = bare;
-    if (column == LAYOUT_NONE || (row->roles[column] != COLUMN_TRUTH && row->spreads > 1))
-        return blame_line(work->blame, prediction->line, STATUS_MISSING,
-                          "no one column has the answers; name it with --column truth=NAME");
-    const enum status status = row_read_label(work, column, &prediction->truth);
-    if (row->layout.is_exact) TRY(status);
-    if (status != STATUS_OK) prediction->truth = PLAIN_NO_VOTE;
-    prediction->written_truth = scan_trim(row->record->values[column]);
-    layouts_note_vote(row, work->reading, prediction);
-    (void)names_add(&work->reading->checked_column, row->record->columns[column].name);
-    return work->reading->predict(work->reading->context, prediction, upload, work->blame);
+    return jury_put_written(work, prediction, upload);
 }
 
 /* A plain jury takes only the side, however sure the judge is. */
@@ -191,7 +202,7 @@ enum status row_put_prediction(struct row_work *work, struct upload *upload) {
         return blame_line(work->blame, prediction->line, STATUS_BAD_VALUE,
                           "this is a reading, but a jury takes votes");
     TRY(row_take_meaning(work));
-    if (reading->checked != NULL && row_goes_on(work)) return jury_put_checked(work, &names, &vote, upload);
+    if (upload_takes_written(reading) && row_goes_on(work)) return jury_put_checked(work, &names, &vote, upload);
     if (work->meaning.omission == OMISSION_NONE && row_goes_on(work)) TRY(row_read_vote(work, &vote));
     if (!row_goes_on(work)) return STATUS_OK;
     work->favoured = prediction->vote;

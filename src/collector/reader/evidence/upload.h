@@ -59,13 +59,15 @@ struct upload_reading {
                            struct blame *ret_blame);
     /* With `wants_scores`, gets a table's plain rows instead. May be NULL. */
     const struct short_receiver *short_path;
-    bool is_one_judge;  /* `predict` is a member's: as without it, a second judge or a missing subject is refused */
-    bool wants_scores;  /* for a calibrated jury: subjects are exact, and no label's score is passed over */
-    bool is_measured;   /* against known answers in another file */
-    bool takes_truth;   /* the answers in this file of votes will be used */
-    bool wants_answers; /* a file of known answers: each row's is in `truth`, whatever its column is called */
-    bool shares_guide;  /* with files of other columns, so a rule for a column that is not here is passed over */
-    bool is_alone;      /* no other file is joined to it, so rows need no names */
+    bool is_one_judge; /* `predict` is a member's: as without it, a second judge or a missing subject is refused */
+    bool wants_scores; /* for a calibrated jury: subjects are exact, and no label's score is passed over */
+    bool
+        is_tracked; /* with that, for a topic of questions: log-likelihoods by name, or each answer as it is written */
+    bool is_measured;        /* against known answers in another file */
+    bool takes_truth;        /* the answers in this file of votes will be used */
+    bool wants_answers;      /* a file of known answers: each row's is in `truth`, whatever its column is called */
+    bool shares_guide;       /* with files of other columns, so a rule for a column that is not here is passed over */
+    bool is_alone;           /* no other file is joined to it, so rows need no names */
     bool has_sensor_columns; /* several columns of readings are so many sensors, and not quantities */
     bool is_fresh;           /* a reading without a time is from now */
     bool lacks_header;       /* each line stands alone */
@@ -115,6 +117,13 @@ struct upload_reading {
 /* While classes are guessed, every file is looked at as if it held answers. */
 static inline bool upload_takes_answers(const struct upload_reading *reading) {
     return reading->wants_answers && reading->predict != NULL;
+}
+
+static inline bool upload_takes_written(const struct upload_reading *reading) {
+    return reading->checked != NULL || (reading->is_tracked && reading->wants_answers);
+}
+static inline bool upload_takes_logliks(const struct upload_reading *reading) {
+    return reading->is_tracked && !reading->wants_answers;
 }
 
 /* Both readers take a whole file in UTF-8 and may modify it. On failure `blame` says where and why, and the status is

@@ -229,12 +229,51 @@ static void layout_find_owners(struct evidence_row *row, const struct upload_rea
     }
 }
 
+/* Only a column for each hypothesis will do, so no order can flip a log-likelihood, and a label beside them says nothing. */
+static enum status layout_find_logliks(struct evidence_row *row, const struct upload_reading *reading,
+                                       struct blame *ret_blame) {
+    bool has[HYPOTHESES_MAX] = {0};
+    uint32_t missing = 0;
+    TRY(layout_find_scores(row, reading->guide, ret_blame));
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const enum column_role role = row->roles[i];
+        if (role == COLUMN_LOGLIK && row->layout.classes[i] != PLAIN_NO_VOTE)
+            has[row->layout.classes[i]] = true;
+        else if ((role >= COLUMN_LLR && role <= COLUMN_VOTE) || role == COLUMN_TRUTH)
+            layout_assign(row, i, COLUMN_IGNORE);
+    }
+    layout_recount(row);
+    if (row->layout.shape == LAYOUT_COLUMNS) return layout_find_subject(row, reading, ret_blame);
+    while (missing + 1 < row->layout.count && has[missing]) missing++;
+    const char *name = (const char *)row->layout.names[missing].data;
+    return blame_line(
+        ret_blame, row->record->line, STATUS_MISSING,
+        "no column has the log-likelihoods of \"%.60s\"; each hypothesis needs a column of numbers, called like \"loglik_%.60s\"",
+        name, name);
+}
+
+/* Log-likelihoods may be above 0. But probabilities that were taken for them would say next to nothing. */
+static enum status layout_scale_logliks(struct evidence_row *row, enum score_scale given, struct blame *ret_blame) {
+    struct vote_layout *layout = &row->layout;
+    const enum score_scale seen = layout_scale_of(row);
+    layout->scale = given != SCALE_UNKNOWN ? given : SCALE_LOGARITHMS;
+    layout->is_shifted = layout->scale >= SCALE_LOGARITHMS;
+    if (given != SCALE_UNKNOWN || seen >= SCALE_LOGARITHMS ||
+        (seen != SCALE_PERCENTAGES && !layout_has_probabilities(row)))
+        return STATUS_OK;
+    const char *likely = seen == SCALE_PERCENTAGES ? "percentages" : "probabilities";
+    return blame_line(ret_blame, row->record->line, STATUS_CONFLICT,
+                      "these numbers look like %s; if they are, add --scores %s, and else --scores logarithms",
+                      likely, likely);
+}
+
 static enum status layout_find_all(struct evidence_row *row, const struct upload_reading *reading,
                                    struct blame *ret_blame) {
     /* A column that is called the vote has the last word, whatever scores the judge had. */
     row->layout.is_outspoken = row->has[COLUMN_VOTE] && !guide_assigns(reading->guide, COLUMN_VOTE);
     for (uint32_t i = 0; i < row->record->count && !row->has[COLUMN_SOURCE] && reading->topic != NULL; i++)
         if (layout_is_open(row, i) && row->surveyed[i]->kind == HEADING_JUDGE) layout_assign(row, i, COLUMN_SOURCE);
+    if (upload_takes_logliks(reading)) return layout_find_logliks(row, reading, ret_blame);
     if (!row->has[COLUMN_LLR] && !row->has[COLUMN_LOGLIK] && (reading->wants_scores || !row->layout.is_outspoken))
         TRY(layout_find_scores(row, reading->guide, ret_blame));
     precedent_give_roles(reading->precedent, row);
@@ -255,6 +294,10 @@ enum status layout_propose(struct evidence_row *row, const struct upload_reading
     layout_find_meanings(row, reading);
     layout_find_owners(row, reading);
     row->has[COLUMN_VALUE] = has_value;
+    if (upload_takes_logliks(reading)) {
+        TRY(layout_scale_logliks(row, given, ret_blame));
+        return layout_check_rest(row, reading->guide, ret_blame);
+    }
     if (given >= SCALE_LOGARITHMS && reading->wants_scores && layout_has_probabilities(row))
         given = SCALE_PROBABILITIES;
     layout->scale = given != SCALE_UNKNOWN ? given : layout_scale_of(row);
