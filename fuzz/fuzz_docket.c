@@ -1,7 +1,9 @@
 /* Fuzz target: a docket's row, position or entry that is accepted is written again byte for byte, and a table that holds has
- * one row for each case of its range, of which the last is its verdict. No signature guards them here. */
+ * one row for each case of its range, of which the last is its verdict. So is a track record, which allows no verdict beyond its bound.
+ * No signature guards them here. */
 #include "fuzz_wire.h"
 #include "verifier/table.h"
+#include "verifier/tracked.h"
 
 static void fuzz_docket_row(struct slice line) {
     struct docket_row row;
@@ -34,6 +36,32 @@ static void fuzz_docket_call(struct slice lines) {
     require(cursor.ballots.bytes <= ROLL_BALLOTS_BYTES_MAX && cursor.jurors.bytes <= ROLL_JURORS_BYTES_MAX);
 }
 
+static void fuzz_docket_record(struct slice bytes) {
+    struct reader reader = reader_of(bytes);
+    struct verified_track track;
+    if (track_record_take(&reader, &track.terms, &track.record) != STATUS_OK) return;
+    struct writer writer = writer_for(bytes.bytes);
+    track_record_put(&writer, &track.terms, &track.record);
+    require(writer.bytes <= TRACK_RECORD_BYTES_MAX);
+    require_same(&writer, slice_of(bytes.data, bytes.bytes - reader.bytes));
+}
+
+static void fuzz_docket_track(const struct record_belief *question) {
+    uint8_t text[TRACK_WORDS_BYTES_MAX];
+    struct writer writer = writer_of(text, sizeof text);
+    struct verified_track track;
+    if (!record_belief_is_tracked(question) || !question->is_closed || verify_track(question, &track) != STATUS_OK)
+        return;
+    const struct track_words words = verify_track_words(question, &track);
+    track_words_put(&writer, &words, "");
+    require(writer_status(&writer) == STATUS_OK);
+    const struct measured_accuracy accuracy = verify_track_accuracy(&track, question->top);
+    require(accuracy.right <= accuracy.verdicts && accuracy.verdicts <= ACCURACY_VERDICTS_MAX);
+    for (uint32_t h = 0; h < question->hypotheses_count && question->status == QUESTION_DECIDED; h++)
+        require(h == question->top ||
+                track.record.of[h].wrong <= track.record.of[h].answered / question->terms.one_in);
+}
+
 static bool fuzz_docket_verdict(struct slice leaf, struct record_belief *ret_verdict) {
     uint8_t again[DOCKET_ENTRY_BYTES_MAX];
     struct writer writer = writer_of(again, sizeof again);
@@ -47,6 +75,7 @@ static bool fuzz_docket_verdict(struct slice leaf, struct record_belief *ret_ver
     require(memcmp(again, ret_verdict->later.bytes.data, writer.bytes) == 0);
     const struct docket_position after = docket_position_after(&entry, ret_verdict);
     require(after.number > entry.before.number);
+    fuzz_docket_track(ret_verdict);
     return true;
 }
 
@@ -69,6 +98,7 @@ static void fuzz_docket_table(struct slice file) {
     for (struct slice rest = table.rows, text; rest.bytes > 0; number++) {
         struct docket_row row;
         require(certificate_next_case(&rest, &text, &row) == STATUS_OK && row.one_in >= table.one_in);
+        require(row.is_tracked == record_belief_is_tracked(&last));
         require(roll_next(&table.calls, &call) == STATUS_OK);
         require(rest.bytes > 0 || (slice_equal(row.subject, last.about.subject) && row.odds == last.odds));
     }
@@ -80,6 +110,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     struct record_belief verdict;
     fuzz_docket_row(input);
     fuzz_docket_call(input);
+    fuzz_docket_record(input);
     fuzz_docket_position(input);
     (void)fuzz_docket_verdict(input, &verdict);
     fuzz_docket_table(input);

@@ -2,6 +2,7 @@
 // certificate proves them.
 import { boundNote, contradicts, exact, reached } from './case.js';
 import { folded, hint, html, table, theirs } from './dom.js';
+import { certifiedRecord } from './earned.js';
 import { figure, plural, timeOf } from './format.js';
 import * as is from './model.js';
 import { readJson } from './net.js';
@@ -50,9 +51,15 @@ const lateNote = ({ ballots, unsettled }) => html('p', { id: 'late' }, 'It has t
 /** Only what the certificate itself says stands beside the tick. @param {any} result of the verifier */
 export function certifiedCases({ belief, table: { after, until, rows, oneIn, members, caseload, late } }) {
   const [decided, last] = [rows.filter(({ outcome }) => outcome !== null).length, rows.slice(-ROWS_SHOWN)];
+  const range = html('p', { id: 'range' }, `It has ${plural(rows.length, 'case')}, ${figure(decided)} of them decided: all after position ${after}, up to ${until}.`,
+    ` That one was sealed at ${timeOf(Number(belief.standing.sinceUs) / 1000)}.`);
+  if (belief.isTracked) {
+    return [range, hint('Each verdict took the record and the checker of its own time. This is the record at the table’s end.'), certifiedRecord(belief),
+      last.length > 0 && folded(`The last ${plural(last.length, 'row')}`, table(['Question', 'Verdict', 'Reason', 'Reports'],
+        last.map((row) => [exact(row.subject), verdictOf(row.outcome), row.reason?.replaceAll('_', ' ') ?? '', `${row.ballots}`])))];
+  }
   return [
-    html('p', { id: 'range' }, `It has ${plural(rows.length, 'case')}, ${figure(decided)} of them decided: all after position ${after}, up to ${until}.`,
-      ` That one was sealed at ${timeOf(Number(belief.standing.sinceUs) / 1000)}.`),
+    range,
     boundNote({ ...belief.jury, one_in: oneIn }, members), countNote(caseload), late && lateNote(late),
     last.length > 0 && folded(`The last ${plural(last.length, 'row')}`,
       table(['Case', 'Verdict', 'Odds reached', 'Ballots'], last.map((row) =>

@@ -5,6 +5,7 @@ import { certifiedEntries, liarsClause, listCheck } from './certified.js';
 import { canBeCovered } from './covers.js';
 import { certifiedCases } from './docket.js';
 import { button, card, facts, hint, html, render, theirs } from './dom.js';
+import { REASON_TEXTS, certifiedRecord } from './earned.js';
 import { certifiedCheck } from './findings.js';
 import { ageOf, figure, plural, sentence, timeOf } from './format.js';
 import { memory, want } from './group.js';
@@ -39,7 +40,7 @@ const backingOf = (belief, assurance) => (assurance
 
 /** @type {(belief: any) => Record<string, Child>} */
 const wordsOf = (belief) => ({
-  ...(belief.jury ? { Case: exact(belief.subject) } : { Question: theirs(belief.title) }),
+  ...(belief.jury ? { Case: exact(belief.subject) } : { Question: belief.isTracked ? exact(belief.subject) : theirs(belief.title) }),
   Subject: belief.subject && belief.subject !== belief.title && theirs(belief.subject),
   'Worded by': belief.subject && !belief.topic && !belief.isOwnerless && 'Its first asker. Others may have asked in other words.',
 });
@@ -49,7 +50,7 @@ function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, ent
   if (report) return provenFacts(report);
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
   if (claim === 'list') return { Proves: 'A complete list', ...about };
-  if (claim === 'table') return { Proves: 'A table of a jury’s cases', Topic: belief.topic };
+  if (claim === 'table') return { Proves: belief.isTracked ? 'A table of a topic’s questions' : 'A table of a jury’s cases', Topic: belief.topic };
   if (check) return { Proves: 'The table of a spot check', Topic: check.topic, Checker: theirs(check.checker) };
   if (claim === 'absence') return { ...absenceOf(subject, topic, entry), ...about };
   if (isCalibration) return { Proves: 'The calibration of a family', Family: theirs(belief.family) };
@@ -58,7 +59,7 @@ function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, ent
   return {
     Proves: outcome === null ? 'That there is no verdict' : 'A verdict', ...wordsOf(belief),
     Answer: outcome === null ? belief.disputed === 1n && 'Disputed' : html('strong', {}, theirs(`${outcome} ${belief.number?.unit ?? ''}`.trim())),
-    ...backingOf(belief, assurance), Topic: belief.topic, ...about,
+    Reason: belief.reason && sentence(REASON_TEXTS[belief.reason]), ...backingOf(belief, assurance), Topic: belief.topic, ...about,
   };
 }
 
@@ -81,6 +82,7 @@ function swingOf({ status, topic, number, contributors, live, hypotheses, top })
 function worthOf(result) {
   const { belief } = result;
   if (result.table) return certifiedCases(result);
+  if (belief.isTracked) return belief.record ? certifiedRecord(belief) : hint('The question is still open.');
   if (belief.jury) return belief.standing.closed ? [oddsNote(belief.jury), boundNote(belief.jury, belief.jury.members)] : hint('The case is still open.');
   if (belief.topic && belief.modeName === 'panel') return boundNote({}, 0);
   return belief.promise ? certifiedPromise(result) : [swingOf(belief), cappedNote(belief)];

@@ -2,7 +2,7 @@
 // ballots (docs/clients/formats.md, "Dockets" and "Roll calls").
 import { ascend } from './boxes.js';
 import { sha256 } from './trie.js';
-import { MEMBERS_MAX, MILLION, ONE_IN_MAX, UINT_MAX, decimalOf, encoder, equal, hash, insist, insistInTrie, isName, isShown,
+import { MEMBERS_MAX, MILLION, ONE_IN_MAX, REASONS, UINT_MAX, decimalOf, encoder, equal, hash, insist, insistInTrie, isName, isShown,
   laterLines, listOf, number, readTopic, readTopicLines, toHex, tuple, uint, uint32, upTo } from './verify.js';
 
 export { stepLate } from './boxes.js';
@@ -13,21 +13,24 @@ const DOCKET = tuple({
 const SEAL = tuple({ before: hash, jurors: hash, guilty: listOf(upTo(255n), 0, MEMBERS_MAX) });
 const ROW_NUMBERS = tuple({ odds: uint32, ballots: number(1n, 256n), heads: upTo(256n), oneIn: number(2n, ONE_IN_MAX), seconds: upTo(UINT_MAX / MILLION) });
 
-/** @type {(line: string, hypotheses: string[]) => {subject: string, outcome: string | null, odds: number, ballots: number, members: number, oneIn: number, ms: number}} */
-function readRow(line, hypotheses) {
-  const [subject, top, ...numbers] = line.split('\t');
-  const { odds, ballots, heads, oneIn, seconds } = ROW_NUMBERS(numbers.map((text) => decimalOf(text, 'a number in a row')), 'a row');
+/** A question's row has its reason in place of the odds.
+ *  @type {(line: string, last: {hypotheses: string[], isTracked?: boolean}) => {subject: string, outcome: string | null, odds: number, ballots: number, members: number, oneIn: number, ms: number, reason: string | null}} */
+function readRow(line, { hypotheses, isTracked }) {
+  const [subject, top, grounds = '', ...numbers] = line.split('\t');
+  const reason = isTracked && grounds !== '-' ? grounds : null;
+  const { odds, ballots, heads, oneIn, seconds } = ROW_NUMBERS([isTracked ? '0' : grounds, ...numbers].map((text) => decimalOf(text, 'a number in a row')), 'a row');
   const outcome = top === '-' ? null : hypotheses[Number(decimalOf(top, 'the outcome of a row'))];
-  insist(isShown(subject, 400) && outcome !== undefined && ballots <= heads && (outcome !== null) === (odds >= oneIn), 'a row is malformed');
-  return { subject, outcome, odds: Number(odds), ballots: Number(ballots), members: Number(heads), oneIn: Number(oneIn), ms: 1000 * Number(seconds) };
+  insist(isShown(subject, 400) && outcome !== undefined && ballots <= heads && REASONS.includes(reason)
+    && (outcome !== null) === (isTracked ? reason === null : odds >= oneIn), 'a row is malformed');
+  return { subject, outcome, odds: Number(odds), ballots: Number(ballots), members: Number(heads), oneIn: Number(oneIn), ms: 1000 * Number(seconds), reason };
 }
 
 /** The number of a logged case, and the running hash with its row. */
-async function docketEnd({ docket, hypotheses, subject, status, top, odds, items, heads, terms, standing }) {
+async function docketEnd({ docket, hypotheses, subject, status, top, odds, items, heads, terms, standing, isTracked, reason }) {
   const { number: count, decided, before, ballots } = DOCKET(docket, 'the docket');
   insist(decided <= count && ballots.every(({ member, vote }, i) => vote < hypotheses.length && (i === 0 || member > ballots[i - 1].member)),
     'the docket does not fit its case');
-  const row = [subject, status === 1n ? top : '-', odds, items, heads, terms.oneIn, standing.sinceUs / MILLION].join('\t');
+  const row = [subject, status === 1n ? top : '-', isTracked ? reason ?? '-' : odds, items, heads, terms.oneIn, standing.sinceUs / MILLION].join('\t');
   return [count, await sha256(before, encoder.encode(row))];
 }
 
@@ -38,14 +41,14 @@ export async function stepTable(found) {
   const { file, belief } = found;
   const [count, signed] = await docketEnd(belief);
   insist(file.after + BigInt(file.rows.length) === count, 'it does not have one row for each case of its range');
-  const rows = file.rows.map((line) => readRow(line, belief.hypotheses));
+  const rows = file.rows.map((line) => readRow(line, belief));
   let running = file.afterHash;
   for (const line of file.rows) running = await sha256(running, encoder.encode(line));
   insist(equal(running, signed), 'its rows are not the cases the members signed');
   const least = (field, last) => rows.reduce((so, row) => Math.min(so, row[field]), last);
   found.table = { after: positionOf(file.after, file.afterHash), until: positionOf(count, signed), rows, caseload: null, called: 0, late: null,
-    oneIn: least('oneIn', belief.jury.one_in), members: least('members', belief.jury.members) };
-  return `the ${rows.length} rows are the jury’s sealed cases up to that one, with none added or left out`;
+    oneIn: least('oneIn', Number(belief.terms.oneIn)), members: least('members', Number(belief.heads)) };
+  return `the ${rows.length} rows are the ${belief.isTracked ? 'topic' : 'jury'}’s sealed cases up to that one, with none added or left out`;
 }
 
 /** The jury's record in the first `later`, or null. */

@@ -28,6 +28,8 @@ const TERM_MAX = 50000n * 10n ** 9n;
 export const ONE_IN_MAX = 1000000n;
 export const MILLION = 1000000n;
 const MODES = ['panel', 'pool', 'number', null, 'median', 'independent'];
+const MODE_TRACKED = 6n;
+export const REASONS = [null, 'no_quorum', 'weak_evidence', 'over_bound', 'too_many_waiting', 'low_credit'];
 export const TOO_LARGE = 'a browser can check up to 256 MiB; use credimus verify';
 
 /** Why something does not hold. */
@@ -239,7 +241,8 @@ export const topicName = (value, name) => {
 };
 const BELIEF_WITH_TERMS = { ...BELIEF_PLAIN, about: ABOUT, terms: TERMS, support: upTo(256n), topic: orNull(topicName), disputed: upTo(1n) };
 const CASE = { ...BELIEF_WITH_TERMS, mode: zero, logOdds: listOf(zero, 2, 64), flipMargin: zero, support: zero, topic: topicName, odds: uint32, heads: upTo(256n) };
-const BELIEF = (value, name) => value.length > 20 ? growing(hasOdds(value[20]) ? CASE : BELIEF_WITH_TERMS)(value, name)
+const QUESTION = { ...CASE, mode: only(MODE_TRACKED), logOdds: listOf(zero, 2, 16), odds: upTo(5n) }; // its reason stands in place of the odds
+const BELIEF = (value, name) => value.length > 20 ? growing(value[4] === MODE_TRACKED ? QUESTION : hasOdds(value[20]) ? CASE : BELIEF_WITH_TERMS)(value, name)
   : tuple(value.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name); // what says nothing is not written
 const PROMISE = tuple({
   members: number(1n, 256n), lead: int, rival: upTo(63n), textbook: listOf(int, 2, 64),
@@ -247,10 +250,12 @@ const PROMISE = tuple({
 
 const MARKINGS = ['green', 'amber', 'amber+strict', 'red'];
 const SHARED = { hypotheses: listOf(shown(128), 0, 64), mode: upTo(2n), lifetime: uint, marking: upTo(3n), terms: TERMS };
-const SHARED_BY_MODE = [
-  { ...SHARED, jury: tuple({ secret: upTo(1n), strengths: listOf(tuple({ name: properName, strength: uint }), 0, MEMBERS_MAX) }) },
-  SHARED,
-  { ...SHARED, series: tuple({ ...MEASURE, period: number(1n, 366n * 86400n), relative: upTo(1000000n) }) }];
+export const TRACK_TERMS = tuple({
+  checker: properName, checkOneIn: number(1n, MILLION), answerWithinUs: number(MILLION, 3660n * 86400n * MILLION), waitingMax: number(1n, 100n * MILLION) });
+const SHARED_BY_MODE = {
+  0: { ...SHARED, jury: tuple({ secret: upTo(1n), strengths: listOf(tuple({ name: properName, strength: uint }), 0, MEMBERS_MAX) }) },
+  2: { ...SHARED, series: tuple({ ...MEASURE, period: number(1n, 366n * 86400n), relative: upTo(1000000n) }) },
+  6: { ...SHARED, hypotheses: listOf(shown(128), 2, 16), mode: only(MODE_TRACKED), terms: TERMS_OF_ODDS, track: TRACK_TERMS } };
 const TOPIC = growing({
   kind: only(23n), name: topicName,
   shared: (value, name) => tuple(SHARED_BY_MODE[Number(value?.[1])] ?? SHARED)(value, name),
@@ -282,7 +287,8 @@ export function readTopic(bytes) {
   topic.cases = value[6]?.length === 6 && value[6][0] === 'cases' ? CASES_FIELD(value[6], 'the count of cases') : null;
   topic.checks = readChecks(topic.cases, value[7]);
   insist(!topic.cases || shared.terms.oneIn, 'only a calibrated jury counts cases');
-  if (shared.terms.oneIn) insist(shared.jury?.secret === 0n && shared.jury.strengths.length === 0, 'the terms do not suit a calibrated jury');
+  if (shared.track) insist(shared.terms.byClass === 0n, 'the terms do not suit a topic of questions');
+  else if (shared.terms.oneIn) insist(shared.jury?.secret === 0n && shared.jury.strengths.length === 0, 'the terms do not suit a calibrated jury');
   else insist(shared.terms.cap > 0n, 'the terms have no cap');
   return { ...topic, ...shared, marking: MARKINGS[shared.marking], wanted: Number(list?.wanted ?? 0), hasCovers: list?.terms.covers === 1n };
 }
@@ -378,10 +384,15 @@ function readLater(belief, field) {
 }
 
 /** A calibrated jury's case has odds, as the API gives them, and no probability. Only a table reads its docket field. */
-function readCase({ standing, status, contributors, items, heads, odds, terms }, docket, seal) {
+function readCase({ standing, status, contributors, items, heads, odds, terms, mode, top }, docket, seal) {
   insist(standing && contributors <= items && items <= heads && (standing.closed ? items > 0n : heads + odds === 0n), 'the counts of the case do not fit');
+  const shared = { capped: 0, promise: null, textbook: null, logOdds: [], docket, seal };
+  if (mode === MODE_TRACKED) {
+    insist(terms.byClass === 0n && (status === 2n) === (odds > 0n) && (status === 1n || top === 0n), 'the status of the question does not fit its reason');
+    return { ...shared, modeName: 'tracked', isTracked: true, reason: REASONS[Number(odds)], record: null };
+  }
   insist((status === 1n) === (odds >= terms.oneIn), 'the status of the case is not what its odds give');
-  return { modeName: 'panel', capped: 0, promise: null, textbook: null, logOdds: [], docket, seal,
+  return { ...shared, modeName: 'panel',
     jury: { one_in: Number(terms.oneIn), by_class: terms.byClass === 1n, odds: Number(odds), members: Number(heads) } };
 }
 
@@ -726,7 +737,7 @@ function readVersion(bytes) {
   const match = /^credimus\/certificate\/([1-9][0-9]*)\n/.exec(String.fromCharCode(...bytes.subarray(0, 64)));
   insist(match, 'the file is not a certificate');
   const version = decimalOf(match[1], 'the version');
-  if (version > 7n) throw new NotChecked('its format is newer than this page');
+  if (version > 8n) throw new NotChecked('its format is newer than this page');
   return version;
 }
 
@@ -790,7 +801,8 @@ function readFile(bytes) {
   if (bytes.length > LIST_BYTES_MAX) throw new NotChecked(TOO_LARGE);
   const lines = new Lines(textOf(bytes, 'the file'));
   lines.take();
-  const file = { hasTopics, hasCovers, hasCases: version === 4n || version === 5n, ...isReport ? readReport(lines) : readClaim(lines, hasTopics, hasCovers) };
+  const file = { hasTopics, hasCovers, hasCases: [4n, 5n, 8n].includes(version), hasTrack: version === 8n,
+    ...isReport ? readReport(lines) : readClaim(lines, hasTopics, hasCovers) };
   file.state = lines.record('state');
   file.stateIndex = lines.decimal('state-index');
   file.stateProof = lines.all('state-proof', PROOF_HASHES_MAX, hash);
@@ -1150,12 +1162,15 @@ async function stepList(found) {
 }
 
 function stepVersion({ file, belief }) {
-  insist(file.hasCases === Boolean(belief?.jury), 'version 4 is for exactly the cases of calibrated juries');
+  insist(file.hasTrack === Boolean(belief?.isTracked), 'version 8 is for exactly the questions with a track record');
+  insist(file.hasTrack || file.hasCases === Boolean(belief?.jury), 'version 4 is for exactly the cases of calibrated juries');
   return null;
 }
 
 /** Only the views of juries need these steps, and they have them already. @param {string} name */
 const ofCases = (name) => async (found) => (found.file.hasCases ? (await import('./rows.js'))[name](found) : null);
+
+const stepRecord = async (found) => (found.file.hasTrack ? (await import('./tracked.js')).stepRecord(found) : null);
 
 /** @param {string} name */
 const ofChecks = (name) => async (found) => (await import('./checked.js'))[name](found);
@@ -1171,7 +1186,8 @@ const STEPS = [
   ['partition', stepLevels], ['parameters', stepParameters], ['weight', stepWeight],
   ['belief', stepBelief, ['leaf', 'table']], ['belief', stepSubject, ['subject']], ['topic', stepTopic, ['subject', 'absence', 'list']],
   ['entry', stepEntry, ['subject']], ['absence', stepAbsence, ['absence']], ['list', stepList, ['list']],
-  ['version', stepVersion], ['table', ofCases('stepTable'), ['table']], ['count', ofCases('stepCount'), ['table']], ['ballots', ofCases('stepBallots'), ['table']],
+  ['version', stepVersion], ['record', stepRecord],
+  ['table', ofCases('stepTable'), ['table']], ['count', ofCases('stepCount'), ['table']], ['ballots', ofCases('stepBallots'), ['table']],
   ['jurors', ofCases('stepJurors'), ['leaf']], ['late ballots', ofCases('stepLate'), ['table']],
   ['table', ofChecks('stepCheck'), ['spot_check']], ['ballots', ofChecks('stepBoxes'), ['spot_check']], ['history', ofChecks('stepHistory'), ['spot_check']],
   ['batch', ofReports('stepBatch'), ['report']], ['report', ofReports('stepItem'), ['report']], ['author', ofReports('stepAuthor'), ['report']],
@@ -1243,7 +1259,7 @@ function isAccuracyShown(verdicts, right, p) {
   return head >= wanted;
 }
 
-/** The one-sided 95 % Clopper-Pearson bound of a track record, rounded down to millionths.
+/** The one-sided 95 % Clopper-Pearson bound of a measured accuracy, rounded down to millionths.
  *  @param {{verdicts: bigint | number, right: bigint | number}} record */
 export function accuracyOf(record) {
   const [verdicts, right] = [BigInt(record.verdicts), BigInt(record.right)];
@@ -1263,7 +1279,16 @@ export function posteriorOf(logOdds) {
   return shares.map((share) => share / sum);
 }
 
-const verdictAccuracy = ({ belief }) => (belief?.status === 1n && belief.terms?.trackRecord ? accuracyOf(belief.terms.trackRecord) : 0);
+/** Of a track record, it counts the verdicts for this outcome that were answered or are past due, scaled down to a million. */
+function verdictAccuracy({ belief, table }) {
+  if (belief?.status !== 1n || table) return 0;
+  if (!belief.record) return belief.terms?.trackRecord ? accuracyOf(belief.terms.trackRecord) : 0;
+  const { right, mistaken, overdue, forfeited } = belief.record.counts[Number(belief.top)];
+  const all = right + mistaken + overdue + forfeited;
+  const verdicts = all < MILLION ? all : MILLION;
+  return all > 0n ? accuracyOf({ verdicts, right: (right * verdicts) / all }) : 0;
+}
+
 // What holds where a demand is silent. No subject is empty, so an absence needs one named.
 const PINS = { belief: {}, table: {}, spot_check: {}, report: {}, list: { topic: 'threats' }, absence: { topic: 'threats', subject: '' } };
 

@@ -120,7 +120,7 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
 #define CREDIMUS_BELIEF  0 /* the group's belief about a question, or about a subject of a topic */
 #define CREDIMUS_ABSENCE 1 /* a topic has no verdict and no dispute on a subject, and no entry covers it */
 #define CREDIMUS_LIST    2 /* these are all of a topic's verdicts and disputes */
-#define CREDIMUS_TABLE   3 /* these are all of a calibrated jury's cases in a range; only for credimus_trust_judge */
+#define CREDIMUS_TABLE   3 /* these are all of a topic's sealed cases in a range; only for credimus_trust_judge */
 
 /* A further result, of credimus_judge_claim only: the certificate may be valid, but it takes a newer release or a
  * later roster to tell. */
@@ -153,7 +153,7 @@ struct credimus_terms {
     uint32_t min_margin;
     uint32_t min_support;
     uint32_t min_contributors; /* 0: a quorum */
-    /* The track record: verdicts on known answers that the terms were not fitted to, and how many were right.
+    /* A jury's measured accuracy: verdicts on known answers that the terms were not fitted to, and how many were right.
      * Under rules 6, a jury's verdict has only those for its own answer. */
     uint32_t track_verdicts;
     uint32_t track_right;
@@ -175,8 +175,8 @@ struct credimus_claim {
     uint32_t has_terms;        /* 0: the record is from before rules 5, and has neither terms nor support */
     uint32_t support;          /* the fewest members without whose reports the lead would not suffice */
     uint32_t is_disputed;      /* it would be listed without the members who object */
-    /* In millionths, the track record's one-sided 95 % lower bound (Clopper-Pearson). 0 without a record or a verdict: the
-     * probabilities then take the members' word. */
+    /* In millionths, the one-sided 95 % lower bound (Clopper-Pearson) of the measured accuracy, or of a track record's verdicts for
+     * this outcome. 0 without either, or without a verdict: the probabilities then take the members' word. */
     uint32_t accuracy;
     char topic[CREDIMUS_TOPIC_SIZE];
 };
@@ -383,7 +383,8 @@ struct credimus_inquiry {
     size_t history_size;
     const char *after; /* the position at which a table must begin, such as the last one's `until`; or NULL */
     /* Above 0, only a verdict or a table with at least these odds passes, against all the liars that the signing group
-     * tolerates; for a jury's cases, the smallest group from the trusted one on. A question that is shared by its subject must have no owner. */
+     * tolerates; for a jury's cases, the smallest group from the trusted one on. A question that is shared by its subject must have no owner.
+     * A topic of questions meets it by its track record, which holds if its checker answers truly. */
     uint32_t one_in;
     uint32_t
         allows_independent; /* not 0: those odds may rest on the claim that the members' evidence is independent */
@@ -417,6 +418,7 @@ struct credimus_case {
     uint32_t members; /* at that time */
     uint32_t one_in;  /* likewise */
     char subject[CREDIMUS_SUBJECT_SIZE];
+    uint8_t reason; /* in a topic of questions, which has no odds: why it is undecided (credimus/track.h) */
 };
 
 /* Returns 1 with a table's next case, or 0 after the last. */

@@ -238,7 +238,27 @@ class Case(Structure):
         ("outcome", c_int32),
         *((name, c_uint32) for name in ("odds", "ballots", "members", "one_in")),
         ("subject", c_char * 401),
+        ("reason", c_uint8),
     ]
+
+
+class TrackCounts(Structure):
+    """struct credimus_track_counts"""
+
+    _fields_ = [
+        *((name, c_uint64) for name in ("answered", "wrong", "right", "mistaken", "overdue", "forfeited")),
+        ("credit", c_uint32),
+    ]
+
+
+class Track(Structure):
+    """struct credimus_track"""
+
+    _fields_ = [
+        *((name, c_uint32) for name in ("one_in", "members", "reason", "check_one_in")),
+        *((name, c_uint64) for name in ("waiting", "waiting_max", "answer_within_us", "since_height", "since_us")),
+        ("of", TrackCounts * 16), ("checker", c_char * 65), ("text", c_char * 8192),
+    ]  # fmt: skip
 
 
 class Findings(Structure):
@@ -467,9 +487,12 @@ library = CDLL(str(files("credimus") / "libcredimus.so"))
 library.credimus_trust_size.restype = c_size_t
 library.credimus_trust_open.argtypes = (*BUFFER * 2, c_void_p)
 library.credimus_trust_follow.argtypes = (c_void_p, *BUFFER * 2, POINTER(Roster))
-library.credimus_trust_audit.argtypes = (
-    c_void_p, *BUFFER, POINTER(Inquiry), *BUFFER, POINTER(Findings), POINTER(Account), POINTER(Audit), FAULT,
+library.credimus_trust_track.argtypes = (
+    c_void_p, *BUFFER, POINTER(Inquiry), *BUFFER, POINTER(Findings), POINTER(Account), POINTER(Audit), POINTER(Track),
+    FAULT,
 )  # fmt: skip
+library.credimus_track_reason_text.argtypes = (c_uint32,)
+library.credimus_track_reason_text.restype = c_char_p
 library.credimus_trust_report.argtypes = (c_void_p, *BUFFER, c_char_p, c_char_p, *BUFFER, POINTER(Logged))
 library.credimus_check_next.argtypes = (POINTER(List), POINTER(CheckRow))
 library.credimus_check_repeat_size.argtypes = (POINTER(Check),)

@@ -1,7 +1,7 @@
 """A service that acts on thousands of verdicts checks one certificate, and must know that no case was left out."""
 
 from array import array
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from ctypes import addressof, c_uint64, create_string_buffer, string_at
 from dataclasses import dataclass
 from datetime import datetime
@@ -17,8 +17,9 @@ from ._combine import Cases
 from ._connection import FilePath
 from ._library import library
 from ._promise import explain_case
+from ._tracked import REASONS, CertifiedRecord, Reason, explain_question
 from ._trust import Trust
-from ._verify import _certificate, _demand, _hypotheses, _judge, _policy, _small_group, _time
+from ._verify import _certificate, _demand, _hypotheses, _judge, _policy, _record, _small_group, _time
 
 
 class Caseload(NamedTuple):
@@ -46,7 +47,7 @@ class CertifiedJuror(NamedTuple):
 
 @dataclass(frozen=True, repr=False, eq=False)
 class CertifiedTable(Cases):
-    """All cases that a calibrated jury has sealed between two positions, in that order.
+    """All cases that a calibrated jury or a topic of questions has sealed between two positions, in that order.
 
     Attributes:
         after: The position before its first case.
@@ -58,6 +59,9 @@ class CertifiedTable(Cases):
         caseload: None if the certificate does not say; any number of cases may then lack a row.
         may_lack_ballots: How many cases may have taken late ballots that `jurors` lacks. None without ballots.
         spot_checks: None if the jury has no checkers, or the certificate does not say.
+        record: In a topic of questions, the track record as the last case was sealed. Such cases have no odds.
+        reasons: There, why each case has no verdict. Otherwise None for each.
+        sealed_at: When each case was sealed, in seconds since 1970.
     """
 
     needed_odds: "array[int]"
@@ -73,6 +77,9 @@ class CertifiedTable(Cases):
     _calls: tuple[int, bytes] | None = None
     may_lack_ballots: int | None = None
     spot_checks: CheckHistory | None = None
+    record: CertifiedRecord | None = None
+    reasons: Sequence[Reason | None] = ()
+    sealed_at: Sequence[int] = ()
 
     def jurors(self) -> Iterator[tuple[CertifiedJuror, ...]]:
         """For each case, the members of that time with their ballots, late ones too; none from before rules 10."""
@@ -100,6 +107,8 @@ class CertifiedTable(Cases):
 
     def explain(self, case: int) -> str:
         """The outcome of the case at this place, or why it has none."""
+        if self.record is not None:
+            return explain_question(self._answer(case), self.reasons[case])
         return explain_case(self._answer(case), self.odds[case], self.needed_odds[case])
 
 
@@ -114,29 +123,33 @@ def verify_table(
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
 ) -> CertifiedTable:
-    """Check offline that these are a jury's sealed cases, with none added, changed or left out; else like `verify`.
+    """Check offline that these are a topic's sealed cases, with none added, changed or left out; else like `verify`.
 
     `after` is the position at which the table must begin: the last table's `until`, or 0 for the jury's start.
     """
     file, demand = _certificate(certificate), _demand(_library.TABLE, _policy(None, None, 0, threshold), topic)
-    account, audit = _library.Account(), _library.Audit()
-    found, founder_alone = _judge(file, genesis, roster, demand, max_age, one_in, after, account=account, audit=audit)
+    account, audit, track = _library.Account(), _library.Audit(), _library.Track()
+    found, founder_alone = _judge(file, genesis, roster, demand, max_age, one_in, after, False, account, audit, track)
     calls, may_lack_ballots = _all_calls(audit.late) if account.has_ballots else (None, None)
     subjects, answers, odds, ballots, needed_odds = [], array("b"), array("I"), array("H"), array("I")
-    rows, row = found.docket.rows, _library.Case()
+    rows, row, reasons, sealed_at, members = found.docket.rows, _library.Case(), [], array("Q"), track.members
     while library.credimus_docket_next(rows, row):
         subjects.append(row.subject.decode())
         answers.append(row.outcome)
         odds.append(row.odds)
         ballots.append(row.ballots)
         needed_odds.append(row.one_in)
+        reasons.append(REASONS[row.reason])
+        sealed_at.append(row.time_s)
+        members = min(members, row.members)
+    hypotheses = _hypotheses(found.claim.belief)
     return CertifiedTable(
-        *(_hypotheses(found.claim.belief), found.jury.one_in, subjects, answers, odds, ballots, needed_odds),
+        *(hypotheses, found.jury.one_in or min([track.one_in, *needed_odds]), subjects, answers, odds, ballots, needed_odds),
         topic=found.claim.topic.decode(),
         by_class=bool(found.jury.is_by_class),
         after=found.docket.after.decode(),
         until=found.docket.until.decode(),
-        members=found.jury.members,
+        members=found.jury.members or members,
         height=found.claim.belief.verdict.height,
         as_of=_time(found.claim.as_of_us),
         founder_alone=founder_alone,
@@ -144,6 +157,9 @@ def verify_table(
         _calls=calls,
         may_lack_ballots=may_lack_ballots,
         spot_checks=history_of(audit.history) if audit.has_checkers else None,
+        record=_record(track, hypotheses),
+        reasons=reasons,
+        sealed_at=sealed_at,
     )
 
 

@@ -18,6 +18,7 @@ from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, TwoHistorie
 from ._files import _contents
 from ._library import library
 from ._promise import Jury, Promise, Textbook, explain, explain_case, promise_of, softmax, textbook_of, why_open
+from ._tracked import REASONS, CertifiedRecord, Reason, RecordCounts, explain_question
 from ._trust import Trust, _canonical_genesis, _scratch, _trust_of
 
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
@@ -82,7 +83,8 @@ class Verdict(Checked, frozen=True):
         support: The fewest members without whose reports the lead would not suffice. Like `terms`, None before rules 5.
         marking: The topic's TLP level, such as "green".
         disputed: The subject would be listed without the members who object.
-        accuracy: The one-sided 95 % lower bound of this answer's track record. None without a record or a verdict: the
+        accuracy: The one-sided 95 % lower bound of the share of right verdicts for this answer, by a jury's measured
+            accuracy or a topic's track record. None without either, or without a verdict: the
             probabilities then take the members' word, and may miss errors that they share.
         witnesses: How many members report a subject of a list. None elsewhere, and before rules 6.
         low: With `high`, the range of a number, also of an undecided one; None where it is unbounded. In a series it
@@ -90,6 +92,8 @@ class Verdict(Checked, frozen=True):
         jury: The odds of a calibrated jury's case, which has no probabilities, margin or support. Otherwise None.
         promise: How rarely a verdict is wrong, with the members' totals. Like `textbook`, None for a number, a subject
             of a topic, or a question that was asked with `evidence`.
+        record: The track record of a sealed question in a topic of questions, which has no probabilities, margin or
+            support. If it has no verdict, `reason` says why. Otherwise both are None.
     """
 
     question: str
@@ -121,6 +125,8 @@ class Verdict(Checked, frozen=True):
     promise: Promise | None = None
     textbook: Textbook | None = None
     jury: Jury | None = None
+    record: CertifiedRecord | None = None
+    reason: Reason | None = None
 
     @property
     def small_group(self) -> str | None:
@@ -131,6 +137,8 @@ class Verdict(Checked, frozen=True):
         """The outcome, its promise and textbook Bayes, and why there is no verdict, in lines for people."""
         if self.jury is not None:
             return explain_case(self.outcome, self.jury.odds, self.jury.one_in, self.status == "open")
+        if self.record is not None or (self.topic and not self.probabilities and self.tolerance is None):
+            return f"{explain_question(self.outcome, self.reason)}\n{self.record.text if self.record else ''}".strip()
         why = why_open(self.probabilities, self.promise, self.terms.decide_at if self.terms else None)
         return explain(self.outcome, tuple(self.probabilities), self.promise, self.textbook, why)
 
@@ -217,9 +225,10 @@ def verify(
         min_probability: The least probability of the leading hypothesis.
         min_margin: The least flip margin.
         min_support: The least support. Above 0, it must also be decided.
-        min_accuracy: The least `accuracy`, with at most six decimals. Above 0, it takes a verdict and a track record.
+        min_accuracy: The least `accuracy`, with at most six decimals. Above 0, it takes a verdict that has one.
         one_in: Above 0, it takes a verdict that is wrong for at most 1 question or case in so many, against all the
             liars that the signing group tolerates. A question that is shared by its subject must have no owner.
+            A topic of questions meets it by its track record, which holds if its checker answers truly.
         allow_independent: That bound may rest on the asker's claim that the members' evidence is independent.
         threshold: The share of members that must have signed, such as "9/10"; above 2/3.
         max_age: How old the certificate may be, by this machine's clock.
@@ -235,8 +244,9 @@ def verify(
     demand = _demand(_library.BELIEF, policy, topic, subject, min_support)
     if min_accuracy is not None:
         demand.min_accuracy = str(min_accuracy).replace("\0", "?").encode()  # ctypes would cut it there
-    file = _certificate(certificate)
-    verdict = _verdict(*_judge(file, genesis, roster, demand, max_age, one_in, allow_independent=allow_independent))
+    file, track = _certificate(certificate), _library.Track()
+    judged = _judge(file, genesis, roster, demand, max_age, one_in, allow_independent=allow_independent, track=track)
+    verdict = _verdict(*judged, track)
     if title not in (None, verdict.title) or (question is not None and question.lower() != verdict.question):
         raise UnexpectedVerdict(f"the certificate is valid, but about {verdict.title!r} ({verdict.question})")
     return verdict
@@ -354,6 +364,7 @@ def _judge(
     allow_independent: bool = False,
     account: _library.Account | None = None,
     audit: _library.Audit | None = None,
+    track: _library.Track | None = None,
 ) -> tuple[_library.Findings, bool]:
     if not 0 <= one_in < 1 << 32:
         raise ValueError("one_in is out of range")
@@ -365,11 +376,11 @@ def _judge(
         _library.Inquiry(demand, history, len(history), position, one_in, bool(allow_independent)),
         found.claim,
     )
-    arguments = file, len(file), inquiry, *_scratch.buffer, found, account or _library.Account(), audit
-    answer = library.credimus_trust_audit(trusted.checked, *arguments, fault)
+    arguments = file, len(file), inquiry, *_scratch.buffer, found, account, audit, track
+    answer = library.credimus_trust_track(trusted.checked, *arguments, fault)
     # It is valid by the newest keys. But the bound on a case goes by the members that the caller gave.
     may_have_grown = answer == _library.UNEXPECTED and one_in and trusted.epoch > trust._given.epoch
-    if may_have_grown and library.credimus_trust_audit(trust._given.checked, *arguments, None) == _library.HOLDS:
+    if may_have_grown and library.credimus_trust_track(trust._given.checked, *arguments, None) == _library.HOLDS:
         answer = _library.HOLDS
     if answer == _library.TWO_HISTORIES:
         trust._keep(proof := trust._proof(file, history))
@@ -429,7 +440,24 @@ def _topic(claim: _library.Claim, founder_alone: bool) -> CertifiedTopic:
     )
 
 
-def _verdict(found: _library.Findings, founder_alone: bool) -> Verdict:
+def _record(track: _library.Track, hypotheses: tuple[str, ...]) -> CertifiedRecord | None:
+    if not track.checker:
+        return None
+    counts = (RecordCounts(*(getattr(of, name) for name in RecordCounts._fields)) for of in track.of)
+    return CertifiedRecord(
+        checker=track.checker.decode(),
+        one_in=track.one_in,
+        check_one_in=track.check_one_in,
+        answer_within=Decimal(track.answer_within_us) / 10**6,
+        waiting=track.waiting,
+        waiting_max=track.waiting_max,
+        since=_time(track.since_us),
+        counts=dict(zip(hypotheses, counts, strict=False)),
+        text=track.text.decode().rstrip("\n"),
+    )
+
+
+def _verdict(found: _library.Findings, founder_alone: bool, track: _library.Track) -> Verdict:
     claim, listing, ends, promise, jury = found.claim, found.listing, found.range, found.promise, found.jury
     belief, verdict = claim.belief, claim.belief.verdict
     status = get_args(Status)[verdict.status]
@@ -442,7 +470,7 @@ def _verdict(found: _library.Findings, founder_alone: bool) -> Verdict:
         subject=belief.subject.decode() or None,
         status=status,
         outcome=outcome,
-        probabilities={} if jury.one_in else dict(zip(_hypotheses(belief), probabilities, strict=True)),
+        probabilities={} if jury.one_in or track.one_in else dict(zip(_hypotheses(belief), probabilities, strict=True)),
         value=Decimal(outcome) if outcome and belief.tolerance else None,
         unit=belief.unit.decode() or None,
         tolerance=Decimal(belief.tolerance.decode()) if belief.tolerance else None,
@@ -459,11 +487,13 @@ def _verdict(found: _library.Findings, founder_alone: bool) -> Verdict:
         topic=claim.topic.decode() or None,
         marking=claim.marking and claim.marking.decode(),
         disputed=bool(claim.is_disputed),
-        accuracy=Decimal(claim.accuracy) / 10**6 if outcome and claim.terms.track_verdicts else None,
+        accuracy=Decimal(claim.accuracy) / 10**6 if outcome and (claim.terms.track_verdicts or track.one_in) else None,
         witnesses=listing.witnesses if listing.witnesses_wanted else None,
         low=Decimal(ends.low.decode()) if ends.low else None,
         high=Decimal(ends.high.decode()) if ends.high else None,
         promise=promise_of(promise, _hypotheses(belief), "place") if promise.members else None,
         textbook=textbook_of(promise, claim.terms.prior, belief.hypotheses_count) if promise.members else None,
         jury=Jury(jury.one_in, bool(jury.is_by_class), jury.odds, jury.members) if jury.one_in else None,
+        record=_record(track, _hypotheses(belief)),
+        reason=REASONS[track.reason],
     )

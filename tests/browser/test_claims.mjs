@@ -33,6 +33,18 @@ for (const { about, answer, file, table, caseload = null, called = 0, late } of 
     assert.deepEqual({ after, until, one_in: oneIn, members, rows: rows.map((row) => Object.values(row).slice(0, 4)) }, table);
   });
 
+for (const { about, answer, file, counts, reason, rows } of claims.tracks)
+  test(`${about}: ${answer}`, async () => {
+    const { ok, isChecked, result } = await verifyCertificate(new TextEncoder().encode(file), genesis);
+    assert.deepEqual([ok, isChecked], [answer === 'holds', answer !== 'not checked']);
+    if (!counts) return;
+    assert.deepEqual([result.belief.jury, result.belief.record.counts.map((of) => Object.values(of).map(Number))], [null, counts]);
+    if (rows) assert.deepEqual(result.table.rows.map((row) => [row.subject, row.outcome, row.reason]), rows);
+    else assert.equal(result.belief.reason, reason);
+    const meets = (minAccuracy) => shortfallOf(result, { claim: result.claim, minAccuracy }) === null;
+    assert.deepEqual([meets(0.875), meets(0.876)], [!rows && !reason, false]);
+  });
+
 // The page does not compute a table again, so it believes the group about one that is miscomputed.
 for (const one of claims.checks)
   test(`${one.about}: ${one.answer}`, async () => {

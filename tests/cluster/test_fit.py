@@ -192,7 +192,7 @@ def through_a_group(folder: Path, known: list[Row], unseen: list[Row], judges: l
     path, names = folder / "terms.json", [f"--member={judge}=m{m}" for m, judge in enumerate(judges)]
     report = report_of(save(folder / "known.csv", known), "-o", path, *names)
     terms = report["terms"]
-    record = f"Track record: of {terms['track_record']['verdicts']} such verdicts"
+    record = f"Measured accuracy: of {terms['track_record']['verdicts']} such verdicts"
     with Cluster(len(judges)) as cluster:
         first = cluster.members[0]
         for member in cluster.members[: len(judges) * 3 // 4]:
@@ -210,7 +210,7 @@ def through_a_group(folder: Path, known: list[Row], unseen: list[Row], judges: l
         decided = next(i for i, outcome in enumerate(outcomes) if outcome is not None)
         gate = "gate", first.directory, f"s{decided}", "--topic", "review", "--genesis", cluster.genesis
         own = next(one for one in report["outcomes"] if one["hypothesis"] == outcomes[decided])
-        bound, record = own["at_least"], f"Track record: of {own['verdicts']} such verdicts, {own['right']} were"
+        bound, record = own["at_least"], f"Measured accuracy: of {own['verdicts']} such verdicts, {own['right']} were"
         gate += (f"--expect={outcomes[decided]}", "--min-accuracy")
         assert record in cluster.run("show", first.directory, beliefs[decided]["question"])
         assert record in cluster.run(*gate, f"{bound:.6f}")

@@ -18,6 +18,7 @@ import cbor
 import checks
 import dockets
 import reports
+import tracks
 from topics import DAY_US, TIME_US, Group, array, belief, id_of, lines
 
 BAD, GOOD, DISPUTED, UNKNOWN = "192.0.2.1", "good.example", "disputed.example", "192.0.2.99"
@@ -363,7 +364,7 @@ def every_claim() -> Iterator[Case]:
             ("of another group", INVALID, make(replace(GROUP, name="others")), {}),
             ("with too few signatures", INVALID, without("\u2014", file), {}),
             ("with its topic's path cut", INVALID, without("topic-branch", file), {}),
-            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/8"), {}),
+            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/9"), {}),
             ("relabelled as version 4", INVALID, file.replace("certificate/2", "certificate/4"), {}),
             ("relabelled as version 3", INVALID, file.replace("certificate/2", "certificate/3"), {}),
             ("with later fields", HOLDS, make(grown), {}),
@@ -397,5 +398,5 @@ if __name__ == "__main__":
     cases += [*covered_lists(), *covered_absences(), *witnessed_subjects(), *promises(), *capped_pools()]
     tables = [*dockets.vectors(), *checks.late_vectors()]
     claims = {"genesis": GROUP.genesis, "cases": cases, "dockets": tables, "checks": checks.vectors()}
-    claims |= {"reports": reports.vectors(), "misbehaviour": [*reports.misbehaviour()]}
+    claims |= {"tracks": tracks.vectors(), "reports": reports.vectors(), "misbehaviour": [*reports.misbehaviour()]}
     Path(sys.argv[1]).write_text(json.dumps(claims), encoding="utf-8")

@@ -75,7 +75,11 @@ TERMS_9 = [PRIOR, AMOUNT, range(1001), AMOUNT, COUNT, COUNT, COUNT, UINT, UINT]
 TERMS = (TERMS_9, [*TERMS_9, (1, lambda it: fits(it, [range(1, 10**6 + 1), UINT]) and it[1] <= it[0])])
 ONE_IN, ODDS = range(2, 10**6 + 1), range(2**32)
 CALIBRATED = [many(0), 0, 0, 0, 0, 0, 0, UINT, 0, ONE_IN, FLAG]
+TRACKED, TRACK_TERMS = [*CALIBRATED[:10], 0], [NAME, range(1, 10**6 + 1), range(10**6, 3660 * 86400 * 10**6 + 1), range(1, 10**8 + 1)]
+TRACK_RECORD = [TRACK_TERMS, POSITIVE, UINT, range(10**8 + 1), many([*[range(2**53)] * 6, range(101)])]
+REASONS = ["-", "no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit"]
 TOPIC_TERMS = (
+    [many(text(128), 16), 6, UINT, range(4), TRACKED, TRACK_TERMS],
     [HYPOTHESES, 0, UINT, range(4), CALIBRATED, [0, []]],
     [HYPOTHESES, 1, UINT, range(4), TERMS],
     [HYPOTHESES, 0, UINT, range(4), TERMS, [FLAG, many([NAME, range(50 * 10**9 + 1)])]],
@@ -96,12 +100,14 @@ TRIMMED = [
     [PRIOR, 0, 0, AMOUNT, 0, 0, COUNT, 0, UINT], COUNT, None, 0,
 ]  # fmt: skip
 CASE = [*BELIEF_19[:4], 0, *BELIEF_19[5:10], 0, *BELIEF_19[11:], ABOUT, CALIBRATED, 0, TOPIC_NAME, FLAG, ODDS, COUNT]
+QUESTION = [*CASE[:3], many(text(128), 16), 6, *CASE[5:20], TRACKED, *CASE[21:24], range(len(REASONS)), COUNT]
 BELIEF = (
     BELIEF_19,
     [*BELIEF_19, ABOUT],
     with_later([*BELIEF_19, ABOUT, TERMS, COUNT, (TOPIC_NAME, None), FLAG]),
     lambda it: with_later(TRIMMED)(it) and fits(it[24:25], [PROMISE]) and keeps_its_promise(it),
-    lambda it: with_later(CASE)(it) and has_its_odds(it),
+    lambda it: with_later(CASE)(it) and has_its_counts(it) and (it[5] == 1) == (it[24] >= it[20][9]),
+    lambda it: with_later(QUESTION)(it) and has_its_counts(it) and has_its_reason(it),
 )
 STATE_7 = [13, UINT, HASH, UINT, HASH, HASH, HASH]
 SKILLS = many([UINT, range(-64 * 4096, 4097), COUNT, FLAG])
@@ -151,12 +157,16 @@ def is_case(belief: list[Any]) -> bool:
     return fits(belief[20:21], [CALIBRATED])
 
 
-def has_its_odds(case: list[Any]) -> bool:
+def has_its_reason(question: list[Any]) -> bool:
+    status, top = question[5:7]
+    return (status == 2) == (question[24] > 0) and (status == 1 or top == 0)
+
+
+def has_its_counts(case: list[Any]) -> bool:
     (contributors, items), standing, (odds, members) = case[8:10], case[19][1], case[24:26]
     return all([
         standing and (items > 0 if standing[1] else odds == members == 0),
         contributors <= items <= members and not any(case[7]),
-        (case[5] == 1) == (odds >= case[20][9]),
     ])  # fmt: skip
 
 

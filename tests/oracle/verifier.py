@@ -198,7 +198,7 @@ class Signed:
 
 
 def last_roster(lines: Lines, version: int, trusted: Roster) -> tuple[Roster, list[bytes]]:
-    first = number(lines.take("first-epoch")) if 1 < version < 7 and lines.has("first-epoch") else None
+    first = number(lines.take("first-epoch")) if version not in (1, 7) and lines.has("first-epoch") else None
     handovers, known = [unbase64(text) for text in lines.all("handover")], trusted.epoch - (first or 0)
     demand(first != 0 and all(handovers) and (version > 1 or len(handovers) <= 256), "the lines of handovers")
     if known < 0:
@@ -236,8 +236,8 @@ def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
     proof = [digest(text) for text in lines.all("state-proof")]
     parameters_data, members_data = unbase64(lines.take("parameters")), [*map(unbase64, lines.all("member"))]
     roster, handovers = last_roster(lines, version, trusted)
-    later, entries = ([*map(unbase64, lines.all("later"))], lines.all("entry")) if 1 < version < 7 else ([], [])
-    has_table, calls = version == 5 or (version == 4 and lines.has("after")), None
+    later, entries = ([], []) if version in (1, 7) else ([*map(unbase64, lines.all("later"))], lines.all("entry"))
+    has_table, calls = version == 5 or (version in (4, 8) and lines.has("after")), None
     table = (number(lines.take("after")), digest(lines.take("after-hash")), lines.all("case")) if has_table else None
     if version == 5:
         start, runs = digest(lines.take("ballots-hash")), iter(lambda: lines.has("jurors"), False)
@@ -443,13 +443,33 @@ def an_absence(topic_lines: tuple[str, Path], lines: Lines, version: int, roster
     return Claim("absence", signed, topic=topic, subject=subject, entries=entries)
 
 
-def check_row(text: str, classes: int) -> None:
+def check_track(question: list[Any]) -> None:
+    _, is_sealed, *sealed_at = question[19][1]
+    if not is_sealed:
+        return
+    demand(question[0] == 12 and records.fits(question[27:28], [records.TRACK_RECORD]), "a track record")
+    (*_, waiting_max), *since, waiting, counts = question[27]
+    demand(len(counts) == len(question[3]) and all(a <= b for a, b in zip(since, sealed_at, strict=True)), "its record")
+    answered, wrong, right, mistaken, overdue, forfeited, credit = zip(*counts, strict=True)
+    demand(all(wrong[h] + right[h] <= answered[h] for h in range(len(counts))), "possible counts")
+    demand(sum(wrong) == sum(mistaken) and sum(overdue) <= waiting, "possible counts")
+    if question[5] != 1:
+        return
+    demand(credit[question[6]] >= 50 and waiting < waiting_max, "credit, and room to wait")
+    for rival in set(range(len(counts))) - {question[6]}:
+        unconfirmed = sum(overdue) + sum(forfeited) - overdue[rival] - forfeited[rival]
+        demand((wrong[rival] + unconfirmed) * question[20][9] <= answered[rival] + unconfirmed, "the bound")
+
+
+def check_row(text: str, classes: int, is_tracked: bool) -> None:
     demand(text.count("\t") == 6, "a row's columns")
-    subject, top, *rest = text.split("\t")
-    odds, items, members, one_in, seconds = map(number, rest)
-    demand(records.SUBJECT(subject) and odds in records.ODDS and one_in in records.ONE_IN, "a row")
+    subject, top, grounds, *rest = text.split("\t")
+    items, members, one_in, seconds = map(number, rest)
+    demand(records.SUBJECT(subject) and one_in in records.ONE_IN, "a row")
+    demand(not is_tracked or grounds in records.REASONS, "a row's reason")
+    is_decided = grounds == "-" if is_tracked else number(grounds, 2**32 - 1) >= one_in
     demand(1 <= items <= members <= 256 and seconds * 10**6 in records.UINT, "a row")
-    demand(number(top) < classes if odds >= one_in else top == "-", "a row's verdict")
+    demand(number(top) < classes if is_decided else top == "-", "a row's verdict")
 
 
 def words_of(text: str, pattern: str) -> list[re.Match[str]]:
@@ -534,9 +554,10 @@ def a_table(claim: Claim, after: int, running: bytes, rows: list[str]) -> Claim:
     demand(case[0] == 12 and records.fits(case[26:27], [shape]), "a docket field")
     (count, decided, before, _, _, ballots), (subject, standing, _) = case[26], case[19]
     demand(decided <= count and [it[0] for it in ballots] == sorted({it[0] for it in ballots}), "a docket field")
-    last = subject, case[6] if case[5] == 1 else "-", case[24], case[9], case[25], case[20][9], standing[3] // 10**6
+    grounds = records.REASONS[case[24]] if case[4] == 6 else case[24]
+    last = subject, case[6] if case[5] == 1 else "-", grounds, case[9], case[25], case[20][9], standing[3] // 10**6
     for row in rows:
-        check_row(row, len(case[3]))
+        check_row(row, len(case[3]), case[4] == 6)
         running = sha256(running, row.encode())
     demand((after + len(rows), running) == (count, sha256(before, "\t".join(map(str, last)).encode())), "all rows")
     if claim.signed.calls:
@@ -607,7 +628,7 @@ def a_report(lines: Lines, roster: Roster) -> Claim:
 
 def certificate(lines: Lines, roster: Roster) -> Claim:
     """Checks all but the entries of a list."""
-    version = lines.version("certificate", 7)
+    version = lines.version("certificate", 8)
     if version == 7:
         return a_report(lines, roster)
     if version == 6:
@@ -616,7 +637,10 @@ def certificate(lines: Lines, roster: Roster) -> Claim:
         data = unbase64(lines.take("belief"))
         claim = (a_question if version == 1 or lines.has("index") else a_subject)(data, lines, version, roster)
         demand((version >= 4) == records.is_case(claim.belief), "the version of a case")
-        if version == 4 and claim.kind == "question" and not claim.signed.table:
+        demand((version == 8) == (claim.belief[0] != 18 and claim.belief[4] == 6), "the version of a question")
+        if version == 8:
+            check_track(claim.belief)
+        if version in (4, 8) and claim.kind == "question" and not claim.signed.table:
             check_jurors(claim)
         return a_table(claim, *claim.signed.table) if claim.signed.table else claim
     demand(version in (2, 3), "the version of a topic")

@@ -143,6 +143,30 @@ class Claims(unittest.TestCase):
         }.items():  # fmt: skip
             self.assertRaisesRegex(UnexpectedVerdict, words, gate, **changes)
 
+    def test_each_question_gets_its_answer_and_its_record(self) -> None:
+        for case in CLAIMS["tracks"]:
+            file = case["file"].encode()
+            with self.subTest(case["about"]):
+                if case["answer"] in FAILURES:
+                    for function in verify, verify_table:
+                        self.assertRaises(FAILURES[case["answer"]], function, file, GENESIS)
+                    continue
+                if "rows" in case:
+                    got = verify_table(file, GENESIS, one_in=20)
+                    rows = [[it.subject, it.outcome, reason] for it, reason in zip(got, got.reasons, strict=True)]
+                    self.assertEqual((rows, got.one_in, got.members), (case["rows"], 20, 4))
+                else:
+                    got = verify(file, GENESIS)
+                    self.assertEqual((got.reason, got.jury, got.probabilities), (case.get("reason"), None, {}))
+                    self.assertRegex(got.explain(), "^The verdict is fraud" if got.outcome else "^There is no verdict")
+                self.assertEqual(got.record and [list(it) for it in got.record.counts.values()], case.get("counts"))
+
+    def test_a_question_meets_demands_by_its_record(self) -> None:
+        file = CLAIMS["tracks"][0]["file"].encode()
+        self.assertIn("\nIf east answers truly", verify(file, GENESIS, one_in=20, min_accuracy="0.875").explain())
+        for demand in {"one_in": 21}, {"min_accuracy": "0.876"}, {"min_probability": "0.01"}:
+            self.assertRaises(UnexpectedVerdict, verify, file, GENESIS, **demand)
+
     def test_late_ballots_join_their_cases(self) -> None:
         for case in (it for it in CLAIMS["dockets"] if "late" in it):
             got = verify_table(case["file"].encode(), GENESIS)

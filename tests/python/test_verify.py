@@ -33,7 +33,7 @@ class Verify(unittest.TestCase):
         with patch("credimus._verify.library", spy), patch("credimus._trust.library", spy):
             self.assertEqual([verify(GOOD, trust).outcome for _ in range(2)], ["lit"] * 2)
             self.assertRaises(InvalidCertificate, verify, GOOD[:-20] + GOOD[-20:].swapcase(), trust)
-        self.assertEqual([name for name, _, _ in spy.method_calls], ["credimus_trust_audit"] * 3)
+        self.assertEqual([name for name, _, _ in spy.method_calls], ["credimus_trust_track"] * 3)
 
     def test_files_are_read_by_path_and_as_windows_saves_them(self) -> None:
         example = SOURCE / "examples" / "verify"

@@ -13,7 +13,7 @@ test('pool reckoned apart', find_program('python3'),
 # Certificates of topics on which all verifiers must agree; tests/python and tests/browser read them too.
 claims = custom_target('claims', input: '../oracle/claims.py', output: 'claims.json', build_by_default: true,
   depend_files: files('../oracle/checks.py', '../oracle/group_check.py', '../oracle/spot_check.py',
-    '../oracle/covers.py', '../oracle/dockets.py', '../oracle/readers.py', '../oracle/reports.py', '../oracle/topics.py'),
+    '../oracle/covers.py', '../oracle/dockets.py', '../oracle/readers.py', '../oracle/reports.py', '../oracle/topics.py', '../oracle/tracks.py'),
   command: [find_program('python3'), '-B', '@INPUT@', '@OUTPUT@'])
 claims_environment = {'CLAIMS': claims.full_path(), 'CREDIMUS': credimus.full_path()}
 test('claims library', executable('test_vectors_claims', 'claims/test_library.c', dependencies: [library_dep, jansson, cmocka]),
@@ -21,6 +21,8 @@ test('claims library', executable('test_vectors_claims', 'claims/test_library.c'
 test('claims of spot checks', executable('test_vectors_checks', 'claims/test_checks.c', dependencies: [arrays_dep, library_dep, jansson, cmocka]),
   args: claims, suite: 'vectors')
 test('claims of reports', executable('test_vectors_reports', 'claims/test_reports.c', dependencies: [arrays_dep, library_dep, jansson, cmocka]),
+  args: claims, suite: 'vectors')
+test('claims of track records', executable('test_vectors_tracks', 'claims/test_tracks.c', dependencies: [library_dep, jansson, cmocka]),
   args: claims, suite: 'vectors')
 test('claims command', find_program('python3'), args: files('claims/test_command.py'), env: claims_environment,
   depends: [claims, credimus], suite: ['vectors', 'slow'])

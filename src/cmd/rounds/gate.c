@@ -1,4 +1,4 @@
-/* credimus gate: waits for a jury's verdict, fetches its certificate and verifies it. The member only says when; all that
+/* credimus gate: waits for the verdict of a jury or a topic of questions, fetches its certificate and verifies it. The member only says when; all that
  * the exit status depends on is in the certificate. */
 #include <time.h>
 
@@ -22,7 +22,12 @@ enum {
     OPTION_CHECKER,
     OPTION_TOPIC,
     OPTION_GENESIS,
-    OPTION_EXPECT
+    OPTION_EXPECT,
+    OPTION_ONE_IN,
+    OPTION_MIN_ACCURACY,
+    OPTION_MIN_PROBABILITY,
+    OPTION_MIN_MARGIN,
+    OPTION_MIN_SUPPORT
 };
 
 static const struct option_spec options[] = {
@@ -32,11 +37,13 @@ static const struct option_spec options[] = {
     {"checked-within", "TIME",
      "require that the jury's last spot check found its bound kept, on the cases from within this time", 0},
     {"checker", "NAME,...", "with --checked-within: require that one of these members has answered that check", 0},
-    {"topic", "NAME", "the jury", 0},
+    {"topic", "NAME", "the jury, or the topic of questions", 0},
     TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "the verdict that passes (default: pass)", 0},
-    {"one-in", "K", "require that at most 1 case in K gets a wrong verdict, if cases are like the known ones", 0},
-    {"min-accuracy", "P", "require a track record which shows that at least this share of such verdicts is right", 0},
+    {"one-in", "K",
+     "require a bound of 1 wrong verdict in K, if cases are like the known ones or the checker answers truly", 0},
+    {"min-accuracy", "P",
+     "require a measured accuracy or a track record with at least this share of such verdicts right", 0},
     {"min-probability", "P", "require at least this claimed probability, like 0.9", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
     {"min-support", "N", "require a verdict with at least this support", 0},
@@ -51,7 +58,7 @@ enum { GATE_AGAIN = -1 };
 struct gate_wait {
     const struct invocation *invocation;
     struct client *client;
-    bool knows_jury;
+    bool knows_jury, is_of_questions;
     struct reply table, check; /* with --checked-within, like the next two */
     uint64_t within_us, since_s;
     char outcome[SUBJECT_BYTES_MAX + 1];     /* by the member's word; empty if there is none */
@@ -98,7 +105,8 @@ static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_
     else if (strcmp(check, "fetching") == 0)
         code = gate_wait_for(wait, "Waiting for the member to fetch the jury's last spot check from the others.");
     else if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_QUESTION)) == 0)
-        code = gate_wait_for(wait, "Waiting for the first vote.");
+        code = gate_wait_for(wait,
+                             wait->is_of_questions ? "Waiting for the first report." : "Waiting for the first vote.");
     else if (ret_reply->status == 429 || ret_reply->status >= 502)
         code = gate_wait_for(wait, "Waiting for the member, or for the signatures on the verdict.");
     else if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_TOPIC)) == 0)
@@ -111,14 +119,21 @@ static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_
     return code;
 }
 
-static int gate_check_jury(const struct invocation *invocation, const json_t *topic) {
+static int gate_check_jury(const struct invocation *invocation, const json_t *topic, bool is_of_questions) {
     const char *expect = option_text(invocation, OPTION_EXPECT, "pass");
     const json_t *hypotheses = json_object_get(topic, "hypotheses");
     char names[256] = "";
-    if (strcmp(reply_text(topic, "kind", ""), "jury") != 0)
-        return command_misuse(invocation, "this topic is not a jury; use certificate and verify");
+    if (!is_of_questions && strcmp(reply_text(topic, "kind", ""), "jury") != 0)
+        return command_misuse(invocation,
+                              "this topic is not a jury, nor one of questions; use certificate and verify");
     if (option_given(invocation, OPTION_CHECKED_WITHIN) && json_object_get(topic, "checkers") == NULL)
         return command_misuse(invocation, "--checked-within needs a jury that was proposed with --checkers");
+    for (uint32_t option = OPTION_MIN_PROBABILITY; is_of_questions && option <= OPTION_MIN_SUPPORT; option++)
+        if (option_given(invocation, option))
+            return command_misuse(
+                invocation,
+                "--%s: a question with a track record has no probability, margin or support; use --one-in or --min-accuracy",
+                options[option].name);
     if (option_given(invocation, OPTION_ANY)) return COMMAND_DONE;
     for (size_t i = 0; i < json_array_size(hypotheses); i++) {
         const char *name = json_string_value(json_array_get(hypotheses, i));
@@ -127,8 +142,8 @@ static int gate_check_jury(const struct invocation *invocation, const json_t *to
         if (strcmp(name, expect) == 0) return COMMAND_DONE;
         (void)snprintf(names + used, sizeof names - used, "%s%s", used > 0 ? ", " : "", screen_name(name));
     }
-    return command_misuse(invocation, "this jury never says \"%s\"; give --any, or give --expect with one of: %s",
-                          screen_name(expect), names);
+    return command_misuse(invocation, "this %s never says \"%s\"; give --any, or give --expect with one of: %s",
+                          is_of_questions ? "topic" : "jury", screen_name(expect), names);
 }
 
 /* A job that is set up wrongly must not look like a verdict, nor wait for one. */
@@ -140,7 +155,8 @@ static int gate_look_at_jury(struct gate_wait *wait) {
     int code = gate_get(wait, path, &reply);
     if (code != COMMAND_DONE) return code;
     wait->knows_jury = true;
-    code = gate_check_jury(wait->invocation, reply.json);
+    wait->is_of_questions = strcmp(reply_text(reply.json, "kind", ""), topic_kind_name(MODE_TRACKED)) == 0;
+    code = gate_check_jury(wait->invocation, reply.json, wait->is_of_questions);
     reply_free(&reply);
     return code;
 }
@@ -272,11 +288,11 @@ static int gate_run(const struct invocation *invocation) {
 const struct command command_gate = {
     .name = "gate",
     .arguments = "MEMBER_DIR SUBJECT",
-    .help = "Wait for a jury's verdict, then fetch its certificate and verify it",
+    .help = "Wait for a verdict in a topic, then fetch its certificate and verify it",
     .exit_statuses = "0: the group certified the expected verdict, and it meets your requirements.\n"
                      "1: there was no verdict in time, or no valid certificate.\n"
                      "2: a usage error, such as a topic or an answer that the group does not have.\n"
-                     "3: the jury decided otherwise or could not decide, or a requirement is not met.",
+                     "3: the group decided otherwise or could not decide, or a requirement is not met.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -41,7 +41,8 @@ static const struct option_spec options[] = {
     {"topic", "NAME", "certify this topic's complete list or, with a SUBJECT, its verdict or that it has none", 0},
     {"first-epoch", "N", "leave out earlier handovers, for a verifier with the roster of epoch N or later", 0},
     {"at", "TIME", "in a series: the round that has this time, or was this long ago (default: the latest)", 0},
-    {"after", "AGE|POSITION", "in a calibrated jury: one table of all cases since then, like 1d; 0 is the start", 0},
+    {"after", "AGE|POSITION",
+     "in a calibrated jury or a topic of questions: one table of all cases since then, like 1d; 0 is the start", 0},
     {"limit", "N", "with --after: only the first N cases (default and most: 1000000)", 0},
     {"ballots", NULL, "in a calibrated jury: a table that also has each member's ballots", 0},
     {"spot-check", "N|last", "in a jury with checkers: the table of this spot check, or of the last final one", 0},
@@ -170,7 +171,7 @@ static int certificate_look(const struct invocation *invocation, struct certific
     if (target->subject.bytes == 0 || !record_belief_is_case(&target->belief)) return COMMAND_DONE;
     if (!slice_equal(target->belief.about.subject, slice_of_text(invocation->arguments[1])))
         return command_refuse(invocation, status_name(STATUS_UNKNOWN_QUESTION),
-                              "this jury has no case with exactly that subject");
+                              "this topic has no case with exactly that subject");
     (void)snprintf(target->subject.text, sizeof target->subject.text, "%s", invocation->arguments[1]);
     return COMMAND_DONE;
 }

@@ -13,6 +13,7 @@
 #include "cmd/terminal/screen.h"
 #include "cmd/verify/doubts.h"
 #include "cmd/verify/signers.h"
+#include "cmd/verify/track_shown.h"
 #include "codec/rfc3339.h"
 #include "publish/blocklist.h"
 #include "publish/promise.h"
@@ -153,7 +154,8 @@ static void shown_print_claim(const struct verify_result *result) {
         (void)printf("  topic %.*s%s%s\n", (int)result->topic_name.bytes, (const char *)result->topic_name.data,
                      result->has_topic ? ", " : "",
                      result->has_topic ? blocklist_marking(result->topic.terms.marking) : "");
-    (result->topic.witnesses > 0 ? shown_print_list_terms : shown_print_terms)(result);
+    if (!record_belief_is_tracked(&result->belief))
+        (result->topic.witnesses > 0 ? shown_print_list_terms : shown_print_terms)(result);
     if (result->as_of_us < result->state.time_us && result->as_of_us != result->belief.observed_us &&
         !record_belief_is_case(&result->belief))
         (void)printf("  known to hold only up to %s\n", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
@@ -207,7 +209,7 @@ static json_t *shown_accuracy(struct measured_accuracy record) {
 }
 
 static bool shown_rests_on_minority(const struct verify_result *result) {
-    return accuracy_rests_on_minority(verify_measured_accuracy(&result->belief), result->belief.support,
+    return accuracy_rests_on_minority(verify_measured_accuracy(result), result->belief.support,
                                       roster_heads(&result->roster));
 }
 
@@ -227,8 +229,8 @@ static void verify_print_json(const struct verify_result *result) {
     MUST(json_object_update_new(json, shown_belief(result)));
     verify_add_number(json, belief);
     MUST(json_object_set_new(json, "support", belief->has_terms ? json_integer(belief->support) : json_null()));
-    MUST(json_object_set_new(json, "accuracy", shown_accuracy(verify_measured_accuracy(belief))));
-    if (verify_measured_accuracy(belief).verdicts > 0)
+    MUST(json_object_set_new(json, "accuracy", shown_accuracy(verify_measured_accuracy(result))));
+    if (verify_measured_accuracy(result).verdicts > 0)
         MUST(json_object_set_new(json, "rests_on_minority", json_boolean(shown_rests_on_minority(result))));
     MUST(json_object_set_new(json, "disputed", json_boolean(belief->is_disputed)));
     shown_add_claim(json, result);
@@ -340,7 +342,7 @@ static void print_report(const struct verify_result *result) {
     print_standing(belief);
     shown_print_claim(result);
     if (!belief->about.is_number)
-        (void)printf("  %s\n", accuracy_sentence(verify_measured_accuracy(belief), sentence));
+        (void)printf("  %s\n", accuracy_sentence(verify_measured_accuracy(result), sentence));
     if (shown_rests_on_minority(result))
         (void)printf("  " ACCURACY_OF_MINORITY "\n", belief->support, roster_heads(&result->roster));
     signers_print(result);
@@ -385,19 +387,28 @@ static json_t *shown_ballots(const struct verify_result *result) {
     return ballots;
 }
 
+/* What a case's status rests on. */
+static json_t *shown_grounds(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    if (record_belief_is_tracked(belief))
+        return json_pack("{s:o, s:o, s:o, s:i}", "reason", track_shown_reason(belief->reason), "record",
+                         track_shown_json(result), "accuracy", shown_accuracy(verify_measured_accuracy(result)),
+                         "items", (int)belief->items);
+    return json_pack("{s:{s:i, s:b, s:I, s:i}, s:i, s:o}", "jury", "one_in", (int)belief->terms.one_in, "by_class",
+                     belief->terms.is_by_class, "odds", (json_int_t)belief->odds, "members", (int)belief->heads,
+                     "items", (int)belief->items, "ballots", shown_ballots(result));
+}
+
 static json_t *shown_case(const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
     char question[2 * QUESTION_ID_BYTES + 1];
     bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
-    json_t *jury =
-        json_pack("{s:i, s:b, s:I, s:i}", "one_in", (int)belief->terms.one_in, "by_class", belief->terms.is_by_class,
-                  "odds", (json_int_t)belief->odds, "members", (int)belief->heads);
     json_t *outcome =
         belief->status == QUESTION_DECIDED ? shown_string(belief->hypotheses[belief->top]) : json_null();
-    json_t *json = json_pack("{s:b, s:s, s:o, s:s, s:o, s:o, s:o, s:i, s:o}", "ok", 1, "question", question, "title",
+    json_t *json = json_pack("{s:b, s:s, s:o, s:s, s:o, s:o}", "ok", 1, "question", question, "title",
                              shown_string(belief->title), "status", render_status_name(belief->status), "outcome",
-                             outcome, "hypotheses", shown_strings(belief->hypotheses, belief->hypotheses_count),
-                             "jury", jury, "items", (int)belief->items, "ballots", shown_ballots(result));
+                             outcome, "hypotheses", shown_strings(belief->hypotheses, belief->hypotheses_count));
+    MUST(json_object_update_new(json, shown_grounds(result)));
     shown_add_claim(json, result);
     signers_add(json, result);
     return json;
@@ -410,8 +421,12 @@ static void shown_print_case(const struct verify_result *result) {
     (void)printf("OK  %s\n  %s", shown_text(belief->title, text, sizeof text), render_status_name(belief->status));
     if (belief->status == QUESTION_DECIDED)
         (void)printf(": %s", shown_text(belief->hypotheses[belief->top], text, sizeof text));
+    if (belief->reason != REASON_NONE) (void)printf(", since %s", track_reason_text(belief->reason));
     (void)putchar('\n');
-    case_view_print(json);
+    if (!record_belief_is_tracked(belief))
+        case_view_print(json);
+    else if (belief->is_closed)
+        track_shown_print(stdout, result);
     if (belief->is_closed)
         (void)printf("  sealed at %s\n", rfc3339_put(belief->verdict_time_us, RFC3339_SECONDS, text));
     json_decref(json);
@@ -443,8 +458,8 @@ static void shown_print_listed(const struct verify_result *result) {
                      members);
     print_standing(belief);
     shown_print_claim(result);
-    if (verify_measured_accuracy(belief).verdicts > 0)
-        (void)printf("  %s\n", accuracy_sentence(verify_measured_accuracy(belief), sentence));
+    if (verify_measured_accuracy(result).verdicts > 0)
+        (void)printf("  %s\n", accuracy_sentence(verify_measured_accuracy(result), sentence));
     signers_print(result);
 }
 

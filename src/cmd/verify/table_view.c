@@ -12,6 +12,7 @@
 #include "cmd/verify/check_view.h"
 #include "cmd/verify/shown.h"
 #include "cmd/verify/signers.h"
+#include "cmd/verify/track_shown.h"
 #include "codec/rfc3339.h"
 #include "publish/case_table.h"
 #include "text/stream.h"
@@ -73,17 +74,38 @@ static void table_view_print_count(FILE *out, const struct verified_table *table
                       table->sealed_later == 1 ? "was" : "were");
 }
 
+/* A record counts only sealed questions, so those without a row take nothing from it. */
+static void table_view_print_track(FILE *out, const struct verify_result *result) {
+    const struct verified_table *table = &result->table;
+    (void)fputs(
+        "  Each verdict took the record and the checker of its own time. This is the record at the table's end:\n",
+        out);
+    track_shown_print(out, result);
+    if (table->pending > 0 || table->lapsed > 0 || table->sealed_later > 0)
+        (void)fprintf(out,
+                      "  Questions without a row here: %" PRIu64 " still open, %" PRIu64 " lapsed, %" PRIu64
+                      " sealed later.\n",
+                      table->pending, table->lapsed, table->sealed_later);
+}
+
 static void table_view_print_summary(FILE *out, const struct verify_result *result) {
     const struct verified_table *table = &result->table;
     char first[RFC3339_BYTES], last[RFC3339_BYTES], sentence[PROMISE_SENTENCE_BYTES];
-    (void)fprintf(out, "OK  a table of the jury %.*s, with no sealed case added or left out\n  ",
-                  (int)result->topic_name.bytes, (const char *)result->topic_name.data);
+    const bool is_tracked = record_belief_is_tracked(&result->belief);
+    (void)fprintf(out, "OK  a table of the %s %.*s, with no sealed case added or left out\n  ",
+                  is_tracked ? "topic" : "jury", (int)result->topic_name.bytes,
+                  (const char *)result->topic_name.data);
     table_view_print_range(out, table);
     if (table_view_count(table) > 0)
         (void)fprintf(out, "\n  sealed from %s to %s",
                       rfc3339_put(table->first_time_s * 1000000, RFC3339_SECONDS, first),
                       rfc3339_put(result->belief.verdict_time_us, RFC3339_SECONDS, last));
-    (void)fprintf(out, "\n  %s\n  " PROMISE_CASES_ASSUMPTION "\n",
+    (void)fputc('\n', out);
+    if (is_tracked) {
+        table_view_print_track(out, result);
+        return;
+    }
+    (void)fprintf(out, "  %s\n  " PROMISE_CASES_ASSUMPTION "\n",
                   promise_of_cases(table->one_in, result->belief.terms.is_by_class, table->heads, sentence));
     table_view_print_count(out, table);
     if (table->has_ballots && table->calls.uncalled > 0)
@@ -109,14 +131,21 @@ static json_t *table_view_caseload(const struct verified_table *table) {
                      (json_int_t)table->sealed_later);
 }
 
+static json_t *table_view_grounds(const struct verify_result *result) {
+    if (record_belief_is_tracked(&result->belief))
+        return json_pack("{s:i, s:o}", "one_in", (int)result->table.one_in, "record", track_shown_json(result));
+    return json_pack("{s:{s:i, s:b, s:i}}", "jury", "one_in", (int)result->table.one_in, "by_class",
+                     result->belief.terms.is_by_class, "members", (int)result->table.heads);
+}
+
 static json_t *table_view_summary(const struct verify_result *result) {
     char time[RFC3339_BYTES];
     const struct record_belief *last = &result->belief;
-    json_t *json = json_pack("{s:b, s:s, s:o, s:o, s:{s:i, s:b, s:i}, s:s}", "ok", 1, "claim", "table", "topic",
-                             shown_string(result->topic_name), "hypotheses",
-                             shown_strings(last->hypotheses, last->hypotheses_count), "jury", "one_in",
-                             (int)result->table.one_in, "by_class", last->terms.is_by_class, "members",
-                             (int)result->table.heads, "as_of", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
+    json_t *json =
+        json_pack("{s:b, s:s, s:o, s:o, s:s}", "ok", 1, "claim", "table", "topic", shown_string(result->topic_name),
+                  "hypotheses", shown_strings(last->hypotheses, last->hypotheses_count), "as_of",
+                  rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
+    MUST(json_object_update_new(json, table_view_grounds(result)));
     MUST(json_object_update_new(json, table_view_range(&result->table)));
     MUST(json_object_set_new(json, "caseload", table_view_caseload(&result->table)));
     if (result->table.has_ballots)
@@ -135,6 +164,7 @@ struct table_view_rows {
     struct group_check check;
     /* Of the last one taken. */
     struct case_row row;
+    enum track_reason reason;
     uint64_t time_s, number; /* a spot check has only the second */
     struct roll_call call;
 };
@@ -155,6 +185,8 @@ static void table_view_take_sealed(struct table_view_rows *rows) {
     rows->row = (struct case_row){row.subject,
                                   row.is_decided ? rows->result->belief.hypotheses[row.outcome] : slice_of(NULL, 0),
                                   row.odds, row.ballots, .is_checked = false};
+    if (row.is_tracked) rows->row.reason = row.is_decided ? "" : track_reason_name(row.reason);
+    rows->reason = row.reason;
     rows->time_s = row.time_s;
 }
 
@@ -207,6 +239,10 @@ static json_t *table_view_next_object(void *context) {
     struct table_view_rows *rows = context;
     if (!table_view_take_row(rows)) return NULL;
     const struct case_row row = rows->row;
+    if (row.reason != NULL)
+        return json_pack("{s:o, s:s, s:o, s:o, s:i}", "subject", shown_string(row.subject), "status",
+                         table_view_status(&row), "outcome", shown_string(row.outcome), "reason",
+                         track_shown_reason(rows->reason), "reports", (int)row.ballots);
     json_t *jurors = rows->call.count > 0 ? json_array() : NULL;
     for (uint32_t i = 0; i < rows->call.count; i++)
         MUST(json_array_append_new(jurors, table_view_juror(rows->result, &rows->call.jurors[i])));
@@ -222,7 +258,10 @@ static void table_view_print_case(const struct table_view_rows *rows) {
     char text[SUBJECT_BYTES_MAX + 1], time[RFC3339_BYTES];
     (void)printf("\n%s\n  %s", shown_text(rows->row.subject, text, sizeof text), table_view_status(&rows->row));
     if (rows->row.outcome.bytes > 0) (void)printf(": %s", shown_text(rows->row.outcome, text, sizeof text));
-    if (rows->is_check)
+    if (rows->reason != REASON_NONE) (void)printf(", since %s", track_reason_text(rows->reason));
+    if (rows->row.reason != NULL)
+        (void)printf("\n  sealed at %s\n", rfc3339_put(rows->time_s * 1000000, RFC3339_SECONDS, time));
+    else if (rows->is_check)
         (void)printf("\n  case %" PRIu64 " of the jury, with %" PRIu32 " ballots\n", rows->number, rows->row.ballots);
     else
         (void)printf("\n  sealed at %s, with odds of %" PRIu32 "\n",
@@ -254,7 +293,7 @@ int table_view_write(const struct invocation *invocation, const struct verify_re
     char *text = NULL;
     size_t bytes = 0;
     FILE *out = path != NULL ? stream_open(&text, &bytes) : stdout;
-    case_table_put_header(out);
+    (record_belief_is_tracked(&result->belief) ? case_table_put_reason_header : case_table_put_header)(out);
     while (table_view_take_row(&rows)) case_table_put(out, &rows.row);
     /* main says why standard output failed. */
     int code = fflush(out) == 0 && ferror(out) == 0 ? COMMAND_DONE : COMMAND_REFUSED;

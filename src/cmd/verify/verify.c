@@ -79,7 +79,7 @@ enum { VERIFY_UNEXPECTED = 3 };
 static const struct option_spec options[] = {
     TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "require a decision for this hypothesis or number", 0},
-    {"one-in", "K", "require that at most 1 question or case in K gets a wrong verdict", 0},
+    {"one-in", "K", "require a bound of at most 1 wrong verdict in K questions or cases", 0},
     {"allow-independent", NULL, "with --one-in: accept the asker's claim that the members' evidence is independent",
      0},
     {"threshold", "FRACTION", "require signatures from at least this share of the members, like 9/10", 0},
@@ -92,8 +92,8 @@ static const struct option_spec options[] = {
      0},
     {"min-support", "N", "require a verdict with at least this support; with --format, leave out entries with less",
      0},
-    {"min-accuracy", "P", "require a track record for this verdict's answer of at least this, with 95 % confidence",
-     0},
+    {"min-accuracy", "P",
+     "require a measured accuracy for this verdict's answer of at least this, with 95 % confidence", 0},
     {"question", "ID", "require the question with this id", 0},
     {"topic", "NAME", "require this topic, and so the terms that the group adopted for it", 0},
     {"subject", "SUBJECT", "require a belief about this subject", 0},
@@ -189,6 +189,9 @@ static void verify_put_odds(const struct verify_result *result, uint32_t asked, 
     if (claim_has_rows(result->claim))
         (void)snprintf(ret_text, bytes, "its weakest bound is 1 case in %u and you asked for 1 in %u",
                        result->table.one_in, asked);
+    else if (record_belief_is_tracked(&result->belief))
+        (void)snprintf(ret_text, bytes, "its record's bound is 1 in %u and you asked for 1 in %u", terms->one_in,
+                       asked);
     else if (record_belief_is_case(&result->belief))
         (void)snprintf(ret_text, bytes, "its jury's bound is 1 case in %u and you asked for 1 in %u", terms->one_in,
                        asked);
@@ -222,7 +225,9 @@ static void verify_put_bound(const struct verify_result *result, const struct ve
             ret_text, bytes,
             "its bound holds only if the members' evidence is independent; --allow-independent accepts that");
     else if (result->topic_name.bytes > 0)
-        (void)snprintf(ret_text, bytes, "its topic has no bound on wrong verdicts; a jury with --one-in has one");
+        (void)snprintf(
+            ret_text, bytes,
+            "its topic has no bound on wrong verdicts; a jury with --one-in has one, and so has a topic of questions");
     else
         (void)snprintf(ret_text, bytes, "a %s has no bound on wrong verdicts",
                        question_mode_name(result->belief.mode));
@@ -257,17 +262,20 @@ static void verify_put_gap(const struct verify_result *result, const char *asked
     if (result->claim == CLAIM_CHECK && after->number > number) verify_put_way_on(result, ret_text + at, bytes - at);
 }
 
-static void verify_put_accuracy(const struct record_belief *belief, const char *asked, char *ret_text, size_t bytes) {
-    struct measured_accuracy record = verify_measured_accuracy(belief);
+static void verify_put_accuracy(const struct verify_result *result, const char *asked, char *ret_text, size_t bytes) {
+    const struct record_belief *belief = &result->belief;
+    struct measured_accuracy record = verify_measured_accuracy(result);
     if (belief->status != QUESTION_DECIDED)
         (void)snprintf(ret_text, bytes, "the question is %s, and only a verdict has an accuracy",
                        render_status_name(belief->status));
+    else if (record.verdicts == 0 && record_belief_is_tracked(belief))
+        (void)snprintf(ret_text, bytes, "no verdict for this outcome had been answered yet");
     else if (record.verdicts == 0)
         (void)snprintf(ret_text, bytes,
-                       "its terms have no track record for this answer; `credimus fit` measures one");
+                       "its terms have no measured accuracy for this answer; `credimus fit` measures one");
     else
         (void)snprintf(ret_text, bytes,
-                       "its track record of %u right in %u shows an accuracy of at least %.6f and you asked for %s",
+                       "its count of %u right in %u shows an accuracy of at least %.6f and you asked for %s",
                        record.right, record.verdicts, (double)accuracy_bound(record) / ACCURACY_ONE, asked);
 }
 
@@ -300,9 +308,14 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
         verify_put_bound(result, &file->policy, ret_text, bytes);
     else if (step == VERIFY_AFTER)
         verify_put_gap(result, option_text(invocation, OPTION_AFTER, ""), ret_text, bytes);
-    else if (step >= VERIFY_MARGIN && step <= VERIFY_ACCURACY && record_belief_is_case(belief))
+    else if (step >= VERIFY_MARGIN && step < VERIFY_ACCURACY && record_belief_is_tracked(belief))
+        (void)snprintf(
+            ret_text, bytes,
+            "a question with a track record has no probability, margin or support; use --one-in or --min-accuracy");
+    else if (step >= VERIFY_MARGIN && step <= VERIFY_ACCURACY && record_belief_is_case(belief) &&
+             !record_belief_is_tracked(belief))
         (void)snprintf(ret_text, bytes,
-                       "a calibrated jury has no probability, margin, support or track record; use --one-in");
+                       "a calibrated jury has no probability, margin, support or measured accuracy; use --one-in");
     else if (step == VERIFY_SUPPORT && belief->has_terms && belief->status == QUESTION_DECIDED)
         (void)snprintf(ret_text, bytes, "its support is %u and you asked for %s", belief->support,
                        option_text(invocation, OPTION_MIN_SUPPORT, ""));
@@ -316,7 +329,7 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
                        shown_text(record_outcome(belief, value), outcome, sizeof outcome),
                        option_text(invocation, OPTION_EXPECT, ""));
     else if (step == VERIFY_ACCURACY)
-        verify_put_accuracy(belief, option_text(invocation, OPTION_MIN_ACCURACY, ""), ret_text, bytes);
+        verify_put_accuracy(result, option_text(invocation, OPTION_MIN_ACCURACY, ""), ret_text, bytes);
     else if (step == VERIFY_MARGIN)
         (void)snprintf(ret_text, bytes, "its margin is %u and you asked for %s", belief->flip_margin,
                        option_text(invocation, OPTION_MIN_MARGIN, ""));
@@ -353,7 +366,11 @@ static int verify_refuse(const struct invocation *invocation, struct verify_case
     MUST(verify_certificate(certificate, &file->trusting.genesis, &lenient, file->scratch, sizeof file->scratch,
                             &file->result, &last));
     verify_put_shortfall(invocation, file, step, shortfall, sizeof shortfall);
-    return verify_not_as_asked(invocation, status, "%s", shortfall);
+    const enum track_reason reason =
+        step >= VERIFY_OUTCOME && verify_has_belief(&file->result) ? file->result.belief.reason : REASON_NONE;
+    if (reason == REASON_NONE) return verify_not_as_asked(invocation, status, "%s", shortfall);
+    return verify_not_as_asked(invocation, status, "%s. It has no verdict, since %s", shortfall,
+                               track_reason_text(reason));
 }
 
 /* Titles are compared byte by byte, so that another question's certificate can't pass. */

@@ -35,11 +35,16 @@ void case_table_put_marked(FILE *out, struct slice text, bool has_apostrophe) {
 
 void case_table_put_header(FILE *out) { (void)fputs("subject,status,outcome,one_in,ballots\n", out); }
 
+void case_table_put_reason_header(FILE *out) { (void)fputs("subject,status,outcome,reason,reports\n", out); }
+
 void case_table_put(FILE *out, const struct case_row *row) {
-    char numbers[sizeof ",4294967295,4294967295\n"];
+    char numbers[sizeof ",too_many_waiting,4294967295\n"];
     struct writer writer = writer_of(numbers, sizeof numbers);
     writer_put_u8(&writer, ',');
-    writer_put_decimal(&writer, row->one_in);
+    if (row->reason != NULL)
+        writer_put_text(&writer, row->reason);
+    else
+        writer_put_decimal(&writer, row->one_in);
     writer_put_u8(&writer, ',');
     writer_put_decimal(&writer, row->ballots);
     writer_put_u8(&writer, '\n');

@@ -15,12 +15,15 @@ struct case_row {
     struct slice outcome; /* empty: undecided */
     uint32_t one_in;      /* the odds that were reached; 0 without a majority */
     uint32_t ballots;
-    bool is_checked;  /* in a spot check's sample, so the outcome is the checker's */
-    bool is_reviewed; /* outside that sample, with a person's answer as the outcome */
+    bool is_checked;    /* in a spot check's sample, so the outcome is the checker's */
+    bool is_reviewed;   /* outside that sample, with a person's answer as the outcome */
+    const char *reason; /* in a topic of questions, in place of the odds: empty for a verdict. Otherwise NULL */
 };
 
 /* Errors are left in the stream, which no other thread may be using. */
 void case_table_put_header(FILE *out);
+/* For rows that have a reason. */
+void case_table_put_reason_header(FILE *out);
 void case_table_put(FILE *out, const struct case_row *row);
 /* One cell of text, for other tables about the same cases. */
 void case_table_put_cell(FILE *out, struct slice text);

@@ -19,7 +19,8 @@ enum {
     CERTIFICATE_CASES = 4,
     CERTIFICATE_BALLOTS = 5,
     CERTIFICATE_CHECK = 6,
-    CERTIFICATE_REPORT = 7
+    CERTIFICATE_REPORT = 7,
+    CERTIFICATE_TRACK = 8
 };
 enum { CERTIFICATE_LATER_BYTES_MAX = 48 * 1024 };
 
@@ -104,6 +105,7 @@ void certificate_put(struct writer *writer, const struct certificate *certificat
     writer_put_text(writer, CERTIFICATE_NAME);
     writer_put_decimal(writer, certificate->claim == CLAIM_REPORT  ? CERTIFICATE_REPORT
                                : certificate->claim == CLAIM_CHECK ? CERTIFICATE_CHECK
+                               : certificate->has_track            ? CERTIFICATE_TRACK
                                : certificate->has_ballots          ? CERTIFICATE_BALLOTS
                                : certificate->has_cases            ? CERTIFICATE_CASES
                                : certificate->has_covers           ? CERTIFICATE_COVERS
@@ -370,16 +372,18 @@ static uint64_t certificate_version(struct slice bytes) {
     return line_decimal(slice_of(line.data + name, line.bytes - name), &version) == STATUS_OK ? version : 0;
 }
 
-bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_REPORT; }
+bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_TRACK; }
 
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) {
     uint64_t version = certificate_version(bytes);
-    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_REPORT,
+    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_TRACK,
                                       .claim = version == CERTIFICATE_REPORT  ? CLAIM_REPORT
                                                : version == CERTIFICATE_CHECK ? CLAIM_CHECK
                                                                               : CLAIM_LEAF,
-                                      .has_cases = version == CERTIFICATE_CASES || version == CERTIFICATE_BALLOTS,
+                                      .has_cases = version == CERTIFICATE_CASES || version == CERTIFICATE_BALLOTS ||
+                                                   version == CERTIFICATE_TRACK,
+                                      .has_track = version == CERTIFICATE_TRACK,
                                       .has_ballots = version == CERTIFICATE_BALLOTS,
                                       .has_covers = version == CERTIFICATE_COVERS,
                                       .spare = writer_of(scratch, scratch_bytes)};

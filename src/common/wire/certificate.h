@@ -72,6 +72,8 @@
  *     index <n>                                           in the log
  *     proof <hash>                                        zero or more
  *     roster-proof <hash>                                 zero or more: of the roster that brought the author's key, in the log
+ *
+ * Version 8 is as version 4, for the questions of a topic with a track record (wire/questions/track_record.h).
  */
 #ifndef WIRE_CERTIFICATE_H
 #define WIRE_CERTIFICATE_H
@@ -123,8 +125,9 @@ struct claim_report {
 struct certificate {
     bool has_topics;  /* from version 2 on */
     bool has_covers;  /* version 3 */
-    bool has_cases;   /* versions 4 and 5 */
+    bool has_cases;   /* versions 4, 5 and 8 */
     bool has_ballots; /* version 5 */
+    bool has_track;   /* version 8 */
     enum claim_kind claim;
     struct slice belief;
     uint64_t index;

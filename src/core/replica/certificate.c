@@ -290,6 +290,7 @@ enum status replica_certificate(struct replica *replica, const struct certificat
     enum record_kind kind;
     certificate.has_cases =
         record_belief_read(certificate.belief, &kind, &belief) == STATUS_OK && record_belief_is_case(&belief);
+    certificate.has_track = certificate.has_cases && record_belief_is_tracked(&belief);
     if (group_check_is_record(certificate.belief)) certificate.claim = CLAIM_CHECK;
     if (certificate.has_cases && capture == NULL) certificate_add_jurors(replica, &belief, pieces, &certificate);
     TRY(writer_status(pieces));

@@ -3,6 +3,14 @@
 #include "base/check.h"
 
 _Static_assert(CREDIMUS_POSITION_SIZE == DOCKET_POSITION_BYTES, "any position fits");
+_Static_assert(CREDIMUS_TRACK_HYPOTHESES_MAX == TRACK_HYPOTHESES_MAX &&
+                   CREDIMUS_TRACK_TEXT_SIZE > TRACK_WORDS_BYTES_MAX,
+               "any record fits");
+_Static_assert(CREDIMUS_NO_QUORUM == REASON_NO_QUORUM && CREDIMUS_WEAK_EVIDENCE == REASON_WEAK_EVIDENCE &&
+                   CREDIMUS_OVER_BOUND == REASON_OVER_BOUND && CREDIMUS_TOO_MANY_WAITING == REASON_TOO_MANY_WAITING &&
+                   CREDIMUS_LOW_CREDIT == REASON_LOW_CREDIT,
+               "the public numbers are the record's");
+_Static_assert(sizeof(struct credimus_case) == 432, "the reason lies in what was padding for earlier programs");
 
 void library_fill_cases(struct credimus_findings *findings, const struct verify_result *result) {
     const struct record_belief *belief = &result->belief;
@@ -10,12 +18,12 @@ void library_fill_cases(struct credimus_findings *findings, const struct verify_
     findings->jury = (struct credimus_jury){0};
     findings->docket = (struct credimus_docket){0};
     if (!record_belief_is_case(belief)) return;
-    if (result->claim != CLAIM_TABLE) {
-        findings->jury =
-            (struct credimus_jury){belief->terms.one_in, belief->terms.is_by_class, belief->heads, belief->odds};
-        return;
-    }
-    findings->jury = (struct credimus_jury){table->one_in, belief->terms.is_by_class, table->heads, 0};
+    if (!record_belief_is_tracked(belief))
+        findings->jury = result->claim == CLAIM_TABLE
+                             ? (struct credimus_jury){table->one_in, belief->terms.is_by_class, table->heads, 0}
+                             : (struct credimus_jury){belief->terms.one_in, belief->terms.is_by_class, belief->heads,
+                                                      belief->odds};
+    if (result->claim != CLAIM_TABLE) return;
     findings->docket = (struct credimus_docket){.rows = {table->rows.data, table->rows.bytes},
                                                 .cases = table->until.number - table->after.number,
                                                 .decided = table->decided};
@@ -33,10 +41,48 @@ int credimus_docket_next(struct credimus_list *rows, struct credimus_case *row) 
                                   .odds = read.odds,
                                   .ballots = read.ballots,
                                   .members = read.heads,
-                                  .one_in = read.one_in};
+                                  .one_in = read.one_in,
+                                  .reason = (uint8_t)read.reason};
     CHECK(read.subject.bytes < sizeof row->subject);
     memcpy(row->subject, read.subject.data, read.subject.bytes);
     return 1;
+}
+
+void library_fill_track(struct credimus_track *track, const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    const struct track_terms *terms = &result->track.terms;
+    const struct track_record *record = &result->track.record;
+    memset(track, 0, sizeof *track);
+    if (!record_belief_is_tracked(belief)) return;
+    track->one_in = belief->terms.one_in;
+    if (!belief->is_closed) return;
+    track->members = belief->heads;
+    track->reason = result->claim == CLAIM_TABLE ? REASON_NONE : belief->reason;
+    track->check_one_in = terms->check_one_in;
+    track->waiting = record->waiting;
+    track->waiting_max = terms->waiting_max;
+    track->answer_within_us = terms->answer_within_us;
+    track->since_height = record->since_height;
+    track->since_us = record->since_us;
+    for (uint32_t h = 0; h < record->hypotheses_count; h++) {
+        const struct track_counts *of = &record->of[h];
+        track->of[h] = (struct credimus_track_counts){of->answered, of->wrong,     of->right, of->mistaken,
+                                                      of->overdue,  of->forfeited, of->credit};
+    }
+    memcpy(track->checker, terms->checker.data, terms->checker.bytes);
+    struct writer text = writer_of(track->text, TRACK_WORDS_BYTES_MAX);
+    const struct track_words words = verify_track_words(belief, &result->track);
+    track_words_put(&text, &words, "");
+}
+
+static bool library_knows_track_reason(uint32_t reason) { return reason > REASON_NONE && reason < TRACK_REASONS; }
+
+const char *credimus_track_reason_name(uint32_t reason) {
+    return library_knows_track_reason(reason) ? track_reason_name((enum track_reason)reason) : "";
+}
+
+const char *credimus_track_reason_text(uint32_t reason) {
+    return library_knows_track_reason(reason) ? track_reason_text((enum track_reason)reason) : "";
 }
 
 static struct credimus_calls library_calls_of(const struct roll_cursor *cursor) {

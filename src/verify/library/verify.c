@@ -69,6 +69,7 @@ static void library_fill_verdict(struct credimus_verdict *verdict, const struct 
     verdict->is_verdict = result->is_verdict ? 1 : 0;
     memcpy(verdict->question, belief->question.bytes, QUESTION_ID_BYTES);
     library_copy_text(verdict->title, sizeof verdict->title, belief->title);
+    if (record_belief_is_tracked(belief) && belief->status != QUESTION_DECIDED) return; /* no hypothesis leads */
     library_copy_text(verdict->outcome, sizeof verdict->outcome, record_outcome(belief, value));
 }
 
@@ -115,7 +116,7 @@ static void library_fill_claim(struct credimus_claim *claim, const struct judgin
         .has_terms = result->has_topic || result->belief.has_terms,
         .support = result->belief.support,
         .is_disputed = result->belief.is_disputed,
-        .accuracy = accuracy_bound(verify_measured_accuracy(&result->belief)),
+        .accuracy = accuracy_bound(verify_measured_accuracy(result)),
     };
     verify_fill_belief(&claim->belief, judging);
     library_copy_text(claim->topic, sizeof claim->topic, result->topic_name);
@@ -416,6 +417,14 @@ int credimus_trust_audit(const struct credimus_trust *trust, const uint8_t *cert
                          const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
                          struct credimus_findings *findings, struct credimus_account *account,
                          struct credimus_audit *audit, const char **fault) {
+    return credimus_trust_track(trust, certificate, certificate_size, inquiry, scratch, scratch_size, findings,
+                                account, audit, NULL, fault);
+}
+
+int credimus_trust_track(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
+                         const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
+                         struct credimus_findings *findings, struct credimus_account *account,
+                         struct credimus_audit *audit, struct credimus_track *track, const char **fault) {
     const struct slice file = slice_of(certificate, certificate_size);
     struct judging judging = {.genesis = trust->genesis, .answer = CREDIMUS_MISUSE, .takes_checks = audit != NULL};
     if (library_inquire(&judging, trust, file, inquiry, scratch, scratch_size) != STATUS_OK) {
@@ -427,7 +436,8 @@ int credimus_trust_audit(const struct credimus_trust *trust, const uint8_t *cert
     library_fill_range(&findings->range, &judging.result.belief);
     library_fill_promise(&findings->promise, &judging.result);
     library_fill_cases(findings, &judging.result);
-    *account = library_account_of(&judging.result.table);
+    if (account != NULL) *account = library_account_of(&judging.result.table);
+    if (track != NULL) library_fill_track(track, &judging.result);
     if (audit != NULL) audited_fill(audit, &findings->claim.belief, &judging.result, file);
     findings->epoch = judging.result.roster.epoch;
     return CREDIMUS_HOLDS;

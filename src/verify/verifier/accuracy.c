@@ -60,7 +60,7 @@ const char *accuracy_sentence(struct measured_accuracy record, char buffer[ACCUR
         return "Not measured: the probability takes the members' word, and may miss errors that they share.";
     uint32_t thousandths = accuracy_bound(record) / (ACCURACY_ONE / 1000);
     struct writer writer = writer_of(buffer, ACCURACY_SENTENCE_BYTES);
-    writer_put_text(&writer, "Track record: of ");
+    writer_put_text(&writer, "Measured accuracy: of ");
     writer_put_decimal(&writer, record.verdicts);
     writer_put_text(&writer, " such verdicts, ");
     writer_put_decimal(&writer, record.right);

@@ -16,9 +16,11 @@ static bool bound_has_odds(const struct verify_result *result, uint32_t one_in) 
 }
 
 /* Nobody chooses the size of a case's jury. If the reader trusts a group that small, it would have taken the same verdict on that
- * group's signatures, and later ones take nothing from it. An empty table has no verdict to doubt. */
+ * group's signatures, and later ones take nothing from it. An empty table has no verdict to doubt, and a track record holds for
+ * any number of liars. */
 static uint32_t bound_liars_wanted(const struct verify_result *result) {
     if (result->claim == CLAIM_TABLE && result->table.rows.bytes == 0) return 0;
+    if (record_belief_is_tracked(&result->belief)) return 0;
     const bool is_of_jury = result->claim == CLAIM_CHECK || record_belief_is_case(&result->belief);
     return quorum_minority(is_of_jury ? result->fewest : roster_heads(&result->roster));
 }

@@ -1,5 +1,5 @@
 verifier_lib = static_library('verifier', 'accuracy.c', 'bound.c', 'checked_table.c', 'entries.c', 'finding.c', 'late_ballots.c', 'logged.c',
-  'probability.c', 'receipt.c', 'snapshot.c', 'support.c', 'table.c', 'verify.c',
+  'probability.c', 'receipt.c', 'snapshot.c', 'support.c', 'table.c', 'tracked.c', 'verify.c',
   include_directories: wing_includes,
   dependencies: [wire_dep])
 verifier_dep = declare_dependency(link_with: verifier_lib, include_directories: wing_includes,

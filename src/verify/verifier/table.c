@@ -47,6 +47,7 @@ enum status verify_table(const struct certificate *certificate, const struct rec
         struct docket_row row;
         TRY(certificate_next_case(&rest, &text, &row));
         if (row.outcome >= last->hypotheses_count || reached.number >= table.until.number) return STATUS_BAD_PROOF;
+        if (row.is_tracked != record_belief_is_tracked(last)) return STATUS_BAD_TYPE;
         docket_advance(&reached, text);
         verify_count_case(&table, &row);
     }

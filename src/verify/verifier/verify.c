@@ -269,10 +269,18 @@ static enum status step_topic(struct inquiry *inquiry) {
 static enum status step_covers(struct inquiry *inquiry) {
     const struct verify_result *result = &inquiry->result;
     if (inquiry->certificate.has_cases != record_belief_is_case(&result->belief)) return STATUS_CONFLICT;
+    if (inquiry->certificate.has_track != record_belief_is_tracked(&result->belief)) return STATUS_CONFLICT;
     if (claim_has_belief(result->claim)) return STATUS_OK;
     if (inquiry->certificate.has_covers == record_topic_has_covers(&result->topic)) return STATUS_OK;
     bool is_left_over = inquiry->certificate.has_covers && result->claim == CLAIM_LIST && result->topic.witnesses > 0;
     return is_left_over ? STATUS_OK : STATUS_CONFLICT;
+}
+
+static enum status step_track(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (!inquiry->certificate.has_track) return STATUS_OK;
+    return result->is_verdict || !result->belief.is_closed ? verify_track(&result->belief, &result->track)
+                                                           : STATUS_BAD_TYPE;
 }
 
 enum status verify_check_entry(const struct record_topic *topic, const struct list_entry *entry) {
@@ -496,7 +504,7 @@ static enum status step_support(struct inquiry *inquiry) {
 
 static enum status step_accuracy(struct inquiry *inquiry) {
     uint32_t least = inquiry->policy->min_accuracy;
-    bool is_enough = least == 0 || accuracy_bound(verify_measured_accuracy(&inquiry->result.belief)) >= least;
+    bool is_enough = least == 0 || accuracy_bound(verify_measured_accuracy(&inquiry->result)) >= least;
     return is_enough ? STATUS_OK : STATUS_WRONG_OUTCOME;
 }
 
@@ -537,6 +545,7 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_CURRENT] = step_current,
     [VERIFY_TOPIC] = step_topic,
     [VERIFY_COVERS] = step_covers,
+    [VERIFY_TRACK] = step_track,
     [VERIFY_ENTRY] = step_entry,
     [VERIFY_ABSENCE] = step_absence,
     [VERIFY_TABLE] = step_table,

@@ -11,6 +11,7 @@
 #include "verifier/entries.h"
 #include "verifier/logged.h"
 #include "verifier/table.h"
+#include "verifier/tracked.h"
 #include "wire/certificate.h"
 #include "wire/questions/calibrated.h"
 
@@ -43,6 +44,8 @@
     X(CURRENT, "a verdict that can change is taken from the state", "it shows a past verdict as the current one")                              \
     X(TOPIC, "the topic and its terms are in the state", "its topic is not the one the members signed")                                        \
     X(COVERS, "the format is the one for the topic's covers", "its format is not the one for its topic")                                       \
+    X(TRACK, "a question comes with its track record, which allows its verdict",                                                               \
+      "its track record is missing, or does not allow its verdict")                                                                            \
     X(ENTRY, "the subject's entry is in the topic's list", "its entry is not in the list the members signed")                                  \
     X(ABSENCE, "the topic's list has no verdict on the subject, and does not block it",                                                        \
       "it does not prove that the subject has no verdict")                                                                                     \
@@ -71,7 +74,7 @@
     X(PROBABILITY, "the outcome is as probable as was asked for", "it does not show the probability you asked for")                            \
     X(SUPPORT, "the verdict has the support that was asked for",                                                                               \
       "it does not show a verdict with the support you asked for")                                                                             \
-    X(ACCURACY, "the verdict's terms have a track record as good as was asked for",                                                            \
+    X(ACCURACY, "the verdict has a measured accuracy as good as was asked for",                                                                \
       "it does not show a verdict with the measured accuracy you asked for")                                                                   \
     X(ONE_IN, "wrong verdicts are bounded by the odds that were asked for",                                                                    \
       "it does not show the bound on wrong verdicts that you asked for")                                                                       \
@@ -132,7 +135,7 @@ struct verify_policy {
     struct slice question;    /* its id */
     struct slice observation; /* of a report */
     uint32_t min_support;     /* above 0, only a decided question passes */
-    uint32_t min_accuracy;    /* the least bound of its track record (verifier/accuracy.h); likewise */
+    uint32_t min_accuracy;    /* the least bound of its measured accuracy (verifier/accuracy.h); likewise */
     uint64_t not_before_us;   /* the least as_of_us */
     uint32_t one_in;          /* above 0, only a verdict or a table with this bound or a better one passes */
     bool allows_independent;  /* that bound may rest on the claim that the evidence is independent */
@@ -169,6 +172,7 @@ struct verify_result {
     /* A subject's own entry, or the one that frees an absent subject. All zeros if the certificate has none. */
     struct list_entry entry;
     struct verified_table table;
+    struct verified_track track; /* of a question in a topic of questions, or of its table's last */
     struct verified_check check; /* a spot check has this, and parts of the table */
     struct logged_report report;
     struct slice jurors; /* of a case from an earlier epoch, for roll_read; empty: not known */
@@ -193,9 +197,12 @@ static inline uint32_t verify_withstands(const struct verify_result *result) {
     return enough > 0 ? enough - 1 : 0;
 }
 
-/* A track record counts verdicts, so it says nothing about a belief that has none. */
-static inline struct measured_accuracy verify_measured_accuracy(const struct record_belief *belief) {
-    return belief->status == QUESTION_DECIDED ? belief->terms.accuracy : (struct measured_accuracy){0};
+/* An accuracy counts verdicts for one outcome, so it says nothing about a belief that has none, or about a table. */
+static inline struct measured_accuracy verify_measured_accuracy(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    if (!verify_has_belief(result) || belief->status != QUESTION_DECIDED) return (struct measured_accuracy){0};
+    return record_belief_is_tracked(belief) ? verify_track_accuracy(&result->track, belief->top)
+                                            : belief->terms.accuracy;
 }
 
 /* Verifies a certificate file. `genesis` must have passed genesis_read or genesis_valid. `scratch` is that of

@@ -50,8 +50,9 @@ static void the_bound_exceeds_the_true_accuracy_at_most_one_time_in_twenty(void 
 static void sentences_round_down_and_admit_what_is_not_measured(void **state) {
     (void)state;
     char buffer[ACCURACY_SENTENCE_BYTES];
-    assert_string_equal(accuracy_sentence((struct measured_accuracy){140, 124}, buffer),
-                        "Track record: of 140 such verdicts, 124 were right: at least 83.1 %, with 95 % confidence.");
+    assert_string_equal(
+        accuracy_sentence((struct measured_accuracy){140, 124}, buffer),
+        "Measured accuracy: of 140 such verdicts, 124 were right: at least 83.1 %, with 95 % confidence.");
     assert_non_null(
         strstr(accuracy_sentence((struct measured_accuracy){ACCURACY_VERDICTS_MAX, ACCURACY_VERDICTS_MAX}, buffer),
                "99.9 %"));

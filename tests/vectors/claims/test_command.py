@@ -99,10 +99,36 @@ class Command(unittest.TestCase):
         self.assertEqual([(dep["member"], dep["seq"]) for dep in said["clock"]["deps"]], [(0, 9), (2, 2**32 + 4)])
 
     def test_each_case_and_table_gets_its_answer(self) -> None:
-        for case in CLAIMS["dockets"]:
+        for case in CLAIMS["dockets"] + CLAIMS["tracks"]:
             with self.subTest(case["about"]):
                 done, (code, _) = self.verify(case["file"]), ANSWERS[case["answer"]]
                 self.assertEqual((done.returncode, done.stdout == ""), (code, code != 0), done.stderr)
+
+    def test_a_question_shows_its_record_and_no_odds(self) -> None:
+        for case in (case for case in CLAIMS["tracks"] if "counts" in case):
+            said, text = json.loads(self.verify(case["file"], "--json").stdout), self.verify(case["file"]).stdout
+            names = "answered", "wrong", "right", "mistaken", "overdue", "forfeited", "credit"
+            self.assertEqual([[it[name] for name in names] for it in said["record"]["hypotheses"]], case["counts"])
+            self.assertIn("  If east answers truly, then", text)
+            self.assertRegex(text, r"Of 3,778 answered questions that were fraud, 40?0? got a wrong verdict")
+            self.assertNotRegex(text + " ".join(said), "odds|jury|ballot|probability 0")
+            if "rows" in case:
+                self.assertEqual([[it["subject"], it["outcome"], it["reason"]] for it in said["cases"]], case["rows"])
+            else:
+                self.assertEqual([said["reason"], said["outcome"]], [case["reason"], None if case["reason"] else "fraud"])
+
+    def test_a_question_meets_demands_by_its_record(self) -> None:
+        files = {case["about"]: case["file"] for case in CLAIMS["tracks"]}
+        verdict, undecided = files["a verdict with {}"], files["no verdict for low_credit"]
+        # 450 right of 500, where the answered ones alone would show 0.879.
+        for option, enough, too_much in ("--one-in", "20", "21"), ("--min-accuracy", "0.875", "0.876"):
+            self.assertEqual([self.verify(verdict, option, it).returncode for it in (enough, too_much)], [0, 3])
+            self.assertIn("too few answers had confirmed", self.verify(undecided, option, enough).stderr)
+        self.assertIn("has no probability", self.verify(verdict, "--min-probability", "0.01").stderr)
+        self.assertEqual(self.verify(undecided, "--expect", "legit").returncode, 3)
+        rows = self.verify(files["a table of questions"], "--format", "csv", "--one-in", "20").stdout.splitlines()
+        self.assertEqual(rows[0], "subject,status,outcome,reason,reports")
+        self.assertEqual(rows[1:3], ["'=1,undecided,,low_credit,4", "b,decided,legit,,4"])
 
     def test_each_spot_check_gets_its_answer(self) -> None:
         for case in CLAIMS["checks"]:

@@ -64,7 +64,8 @@ class Page(unittest.TestCase):
     def test_each_claim_gets_its_answer(self) -> None:
         claims = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
         # Its 774 signatures would take seconds in plain Python.
-        for case in (case for case in claims["cases"] + claims["dockets"] if case["about"] != "258 handovers"):
+        cases = claims["cases"] + claims["dockets"] + claims["tracks"]
+        for case in (case for case in cases if case["about"] != "258 handovers"):
             with self.subTest(case["about"]):
                 answer, claim = answer_to(case["file"].encode(), verifier.trust(claims["genesis"], case["roster"]))
                 self.assertEqual(answer, {"holds": "valid", "unexpected": "valid"}.get(case["answer"], case["answer"]))

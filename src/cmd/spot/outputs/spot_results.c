@@ -26,7 +26,8 @@ static void spot_put_verdicts(FILE *out, const struct spot_outputs *outputs) {
                                      is_reviewed ? 0 : outputs->table->verdicts.odds[at],
                                      outputs->sample->draw->ballots[at],
                                      outputs->table->fates[at] == CREDIMUS_SPOT_CHECKED,
-                                     is_reviewed};
+                                     is_reviewed,
+                                     NULL};
         if (outputs->table->fates[at] != CREDIMUS_SPOT_LEFT_OUT) case_table_put(out, &row);
     }
 }
