@@ -18,6 +18,7 @@
 #include "lab/lists.h"
 #include "lab/opponents.h"
 #include "lab/precision.h"
+#include "lab/sensors.h"
 #include "lab/stations.h"
 #include "lab/sweep.h"
 #include "lab/verdicts.h"
@@ -38,6 +39,7 @@ enum {
     OPTION_HTML,
     OPTION_CHECK,
     OPTION_STATIONS,
+    OPTION_RECORD,
     OPTION_LABELS,
     OPTION_TRUTH,
     OPTION_ADVERSARIES,
@@ -66,6 +68,7 @@ static const struct option_spec options[] = {
     {"html", "FILE", "write a page with plots", 0},
     {"check", NULL, "check the documented bounds instead, and fail if one is broken", 0},
     {"stations", NULL, "break and frame stations of a series instead, for a year; two days with --quick", 0},
+    {"record", NULL, "attack the track record of a topic of questions instead, for a year; 40 days with --quick", 0},
     {"labels", "FILE", "use real answers instead: CSV with task,worker,label", 0},
     {"truth", "FILE", "the true labels: CSV with task,label", 0},
     {"adversaries", "N", "percent of workers to replace with colluding liars (default 0)", 0},
@@ -276,6 +279,14 @@ static int lab_run_stations(const struct invocation *invocation) {
     return stations_print_table(stdout, rounds, seed) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
+static int lab_run_record(const struct invocation *invocation) {
+    uint64_t seed;
+    int code = option_number(invocation, OPTION_SEED, 0, UINT32_MAX, 1, &seed);
+    if (code != COMMAND_DONE) return code;
+    const uint32_t days = option_given(invocation, OPTION_QUICK) ? 40 : 365;
+    return sensors_print_table(stdout, days, seed) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
 static int run_precision(const struct invocation *invocation) {
     struct progress progress = progress_begin("rows", precision_rows());
     uint32_t broken = precision_run(stdout, !option_given(invocation, OPTION_QUICK), on_bound, &progress);
@@ -457,6 +468,7 @@ static int lab_run_command(const struct invocation *invocation) {
     for (size_t i = 0; i < sizeof of_labels / sizeof *of_labels; i++) {
         if (option_given(invocation, of_labels[i])) return run_labels(invocation);
     }
+    if (option_given(invocation, OPTION_RECORD)) return lab_run_record(invocation);
     if (option_given(invocation, OPTION_LISTS)) return lab_run_lists(invocation);
     if (option_given(invocation, OPTION_PRECISION)) return run_precision(invocation);
     return option_given(invocation, OPTION_STATIONS) ? lab_run_stations(invocation) : lab_run_check(invocation);

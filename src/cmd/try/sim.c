@@ -39,6 +39,7 @@ enum {
     OPTION_TOPICS,
     OPTION_CROWD,
     OPTION_CHECKS,
+    OPTION_RECORD,
     OPTION_HOSTS,
     OPTION_JUMPS,
     OPTION_SUCCESSORS,
@@ -87,11 +88,14 @@ static const struct option_spec options[] = {
     {"crowd", NULL, "as --topics, and one network has more subjects than a block settles", 0},
     {"checks", NULL, "as --topics, but members only judge cases, and draw, answer and certify spot checks of them",
      0},
+    {"record", NULL, "as --topics, but members only report on questions with a track record, which a checker answers",
+     0},
     {"hosts", "N", "0 to 64 hosts, spread over the members, that report bans and block what is listed (default 0)",
      0},
     {"jumps", "N", "with --hosts: how often a minute clocks jump by hours or years, or members are off for days", 0},
     {"successors", "N",
-     "with --hosts or --checks: how often a minute the members take a backup, go on from one, or drop a partner", 0},
+     "with --hosts, --checks or --record: how often a minute the members take a backup, go on from one, or drop a partner",
+     0},
     {"images", "N", "with --hosts: how often a minute a member's machine is saved as an image, or goes back to one",
      0},
     {"prune", NULL, "every other member forgets which batches it executed, as after pruning", 0},
@@ -152,6 +156,8 @@ static void sim_print_json(const struct sim_report *report, uint64_t seed, const
                   {"verdicts", report->verdicts},
                   {"suspected", report->suspected},
                   {"cases", report->cases},
+                  {"tracked", report->tracked},
+                  {"tracked_verdicts", report->tracked_verdicts},
                   {"checks", report->checks},
                   {"lapsed_checks", report->lapsed_checks}};
     json_t *json = json_pack("{s:b, s:o}", "ok", report->violation == NULL, "violation",
@@ -184,6 +190,10 @@ static void sim_print_text(const struct sim_report *report, uint64_t seed, const
                " additions to firewalls\n",
                report->bans, report->deltas, report->refused, report->blocks);
     if (report->verdicts > 0) printf("  verdicts that a plain model confirmed: %" PRIu64 "\n", report->verdicts);
+    if (report->tracked > 0)
+        printf("  questions with a track record that a plain model confirmed: %" PRIu64 ", %" PRIu64
+               " of them with a verdict\n",
+               report->tracked, report->tracked_verdicts);
     if (report->cases > 0) printf("  cases of a jury that a plain model confirmed: %" PRIu64 "\n", report->cases);
     if (report->checks + report->lapsed_checks > 0)
         printf("  spot checks: %" PRIu64 " final, %" PRIu64 " lapsed\n", report->checks, report->lapsed_checks);
@@ -295,7 +305,8 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
         return command_misuse(invocation, "members and vacant places together can't exceed %d", MEMBERS_MAX);
     c->is_crowded = option_given(invocation, OPTION_CROWD);
     c->has_checks = option_given(invocation, OPTION_CHECKS);
-    c->has_topics = c->is_crowded || c->has_checks || option_given(invocation, OPTION_TOPICS);
+    c->has_record = option_given(invocation, OPTION_RECORD);
+    c->has_topics = c->is_crowded || c->has_checks || c->has_record || option_given(invocation, OPTION_TOPICS);
     c->is_external = option_given(invocation, OPTION_EXTERNAL);
     c->prunes = option_given(invocation, OPTION_PRUNE);
     c->upgrades = option_given(invocation, OPTION_UPGRADE);
@@ -303,6 +314,8 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
         return command_misuse(invocation, "--upgrade needs --changes and older --rules");
     if (c->has_checks && rules < RULES_SPOT_CHECKS && !c->upgrades)
         return command_misuse(invocation, "with older --rules, --checks needs --upgrade");
+    if (c->has_record && rules < RULES_TRACKS && !c->upgrades)
+        return command_misuse(invocation, "with older --rules, --record needs --upgrade");
     c->has_outages = option_given(invocation, OPTION_OUTAGES);
     if (c->has_outages && (changes == 0 || (rules < RULES_OUTAGES && !c->upgrades)))
         return command_misuse(invocation, "--outages needs --changes, and with older --rules also --upgrade");
@@ -359,7 +372,7 @@ static int sim_read_hosts(const struct invocation *invocation, struct sim_config
     code = sim_option_number(invocation, OPTION_IMAGES, 0, 600, 0, &images, code);
     if (code != COMMAND_DONE) return code;
     const char *going_back = successors > 0 ? "successors" : "images";
-    if (hosts == 0 && jumps + images + (config->has_checks ? 0 : successors) > 0)
+    if (hosts == 0 && jumps + images + (config->has_checks || config->has_record ? 0 : successors) > 0)
         return command_misuse(invocation, "--%s needs --hosts",
                               jumps > 0    ? "jumps"
                               : images > 0 ? "images"

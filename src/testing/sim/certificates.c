@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/rules.h"
+#include "machine/juries/jury_reads.h"
 #include "machine/topic_reads.h"
 #include "replica/certificate.h"
 #include "sim/world.h"
@@ -203,6 +204,31 @@ static void look_at_table(struct sim_member *body, const struct checkpoint *cert
                       body->number);
 }
 
+static void look_at_tracked(struct sim_member *body, const struct checkpoint *certified) {
+    struct sim *sim = body->sim;
+    const struct verify_policy policy = {.topic = slice_of_text(SIM_TRACKED)};
+    struct machine_topic topic;
+    if ((certified->height + body->number) % SAMPLE_EVERY != 0 || !sim_handed_over(body->replica)) return;
+    if (machine_find_topic(body->machine, policy.topic, &topic) != STATUS_OK) return;
+    const struct docket *docket = machine_docket(body->machine, policy.topic);
+    const uint64_t leaf = docket_leaf(docket, docket->sealed.number);
+    if (leaf == 0 || leaf >= certified->size) return;
+    struct certificate_room *room = certificates_room_of(sim);
+    const struct certificate_log log = {body->disk, sim->disk->read_leaf, sim->disk->read_node, 0};
+    struct writer pieces = writer_of(room->pieces, sizeof room->pieces),
+                  file = writer_of(room->file, sizeof room->file);
+    struct verify_result result;
+    enum verify_step step;
+    enum status status = replica_certificate(body->replica, &log, NULL, leaf, &pieces, &file);
+    if (status == STATUS_OK)
+        status = verify_certificate(writer_slice(&file), &sim->genesis, &policy, room->scratch, sizeof room->scratch,
+                                    &result, &step);
+    sim->report.certificates++;
+    if (status != STATUS_OK)
+        sim_violation(sim, "a question's certificate can't be made or verified", "member %u: %s", body->number,
+                      status_text(status));
+}
+
 /* Samples a varying open question when the newest state is certified. */
 static void look_at_sample(struct sim_member *body, const struct checkpoint *certified) {
     struct machine *machine = replica_machine(body->replica);
@@ -230,6 +256,7 @@ void sim_check_certificates(struct sim_member *body, uint64_t height) {
     look_at_verdicts(body, &certified);
     look_at_sample(body, &certified);
     look_at_table(body, &certified);
+    look_at_tracked(body, &certified);
     if (body->sim->config.has_topics) look_at_topic(body, certified.height);
 }
 

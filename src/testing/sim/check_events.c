@@ -55,13 +55,16 @@ static void events_lose_ledger(struct sim *sim, const struct open_check *open) {
 }
 
 /* The models can't go back, so it takes a disk with the newest height. */
-static void events_succeed(struct sim *sim, const struct sim_member *source, const struct open_check *open) {
+void sim_succeed_at_newest(struct sim *sim) {
+    const struct sim_member *source = events_find_newest(sim);
+    if (source == NULL || sim->report.successors * 60000000 >= sim->config.successors * sim->config.run_us) return;
+    const struct open_check *open = machine_open_check(source->machine, slice_of_text(SIM_JURY));
     struct sim_backup *backup = source->remembers == MEMORY_WHOLE ? sim_back_up(source, MEMBERS_MAX) : NULL;
     if (backup != NULL && backup->heir.after.height == sim->finals_count) {
         sim_trace(sim, "the members go on as a successor");
         sim_check_events_count(sim, CHECK_EVENT_SUCCESSOR, open);
         sim_succeed(sim, backup);
-        sim_check_model_succeed(sim);
+        if (sim->config.has_checks) sim_check_model_succeed(sim);
         sim->report.successors++;
         for (uint32_t m = 0; m < sim->config.members; m++)
             sim_schedule(sim,
@@ -82,13 +85,12 @@ void sim_on_check_event(struct sim *sim) {
         return;
     const struct open_check *open = machine_open_check(newest->machine, jury.record.name);
     const uint64_t dice = prng_below(&sim->workload, 4);
-    const bool has_successors_left = sim->report.successors * 60000000 < config->successors * config->run_us;
     if (dice == 0)
         events_vote(sim, &jury.record);
     else if (dice == 1 && config->accidents > 0 && open != NULL)
         events_lose_ledger(sim, open);
     else if (config->changes > 0)
         sim_propose_change(sim);
-    else if (has_successors_left)
-        events_succeed(sim, newest, open);
+    else
+        sim_succeed_at_newest(sim);
 }

@@ -50,6 +50,7 @@ static void port_height(void *context, uint64_t height, const struct hash *block
     body->storage.persist_height(body->disk, height, block_hash, block, finalization, time_us, checkpoint);
     body->in_height = false;
     sim_jury_check_height(body);
+    sim_tracks_check_height(body);
     sim_check_model_height(body);
     if (sim_honest(body)) sim_audit_executed(body, finalization);
     if (sim_honest(body)) sim_check_height(body, height, block_hash, block, checkpoint);
@@ -211,7 +212,10 @@ static void port_event(void *context, const struct replica_event *event) {
 
 static void port_items(void *context, uint32_t member, uint64_t seq, const struct item *items, uint32_t count) {
     sim_trimmed_executed(context, member, seq, items, count);
-    for (uint32_t i = 0; i < count; i++) sim_jury_executed(context, member, &items[i]);
+    for (uint32_t i = 0; i < count; i++) {
+        sim_jury_executed(context, member, &items[i]);
+        sim_tracks_executed(context, member, &items[i]);
+    }
 }
 
 struct replica_ports sim_ports_of(struct sim_member *body) {

@@ -102,6 +102,7 @@ void sim_check_round_leaf(struct sim_member *body, uint64_t index, struct slice 
     if (!sim->config.has_topics || sim->genesis.rules < RULES_ONE_VERDICT || sim->liar[body->number]) return;
     if (record_belief_read(bytes, &kind, &belief) != STATUS_OK || !record_belief_is_round(&belief)) return;
     sim_jury_check_verdict(body, index, &belief);
+    sim_tracks_check_verdict(body, &belief);
     if (sim->config.changes == 0 && belief.items <= quorum_minority(sim->config.members - sim->config.vacant))
         sim_violation(sim, "a minority has sealed a round", "%.*s, at member %u", (int)belief.title.bytes,
                       belief.title.data, body->number);

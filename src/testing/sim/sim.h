@@ -90,6 +90,7 @@ struct sim_config {
     uint32_t images;  /* of members' machines, taken or gone back to a minute; needs hosts, and no liars or changes */
     bool is_reckless; /* `accidents` may strike all of a small group; needs no liars or changes */
     bool has_topics;  /* members also report in topics, vote on them, and attach contents */
+    bool has_record;  /* with topics: honest members use only a topic of questions, whose checker answers them */
     bool has_checks;  /* with topics: the jury has checkers, and is the only topic that honest members use */
     bool is_crowded;  /* with topics: a network has more subjects than one block settles */
     bool prunes;      /* every other member forgets which batches it executed, as after pruning */
@@ -142,6 +143,8 @@ struct sim_report {
     uint64_t cases;                 /* sealed by a calibrated jury, which the model confirmed */
     uint64_t checks, lapsed_checks; /* likewise, its spot checks that became final, and those that lapsed */
     uint64_t opened_checks;
+    uint64_t tracked,
+        tracked_verdicts; /* questions with a track record that the model confirmed, and those of them with a verdict */
     uint64_t check_events[CHECK_EVENTS][SIM_CHECK_STAGES]; /* by the stage that they met */
     uint64_t bans;                                         /* lines that hosts sent, and had answered */
     uint64_t deltas;                                       /* that brought a host's copy further */

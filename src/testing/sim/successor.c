@@ -88,7 +88,7 @@ static void successor_drop_events(struct sim *sim) {
         const struct sim_event event = sim_next_event(sim);
         sim_frame_drop(event.frame);
         if (event.kind == ON_HOSTS || event.kind == ON_FAULT || event.kind == ON_SUBMIT || event.kind == ON_LINK ||
-            event.kind == ON_CHECKS)
+            event.kind == ON_CHECKS || event.kind == ON_TRACKS)
             kept[count++] = event;
     }
     for (size_t i = 0; i < count; i++) sim_schedule(sim, kept[i]);

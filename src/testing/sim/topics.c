@@ -176,7 +176,7 @@ void sim_topics_act(struct sim *sim, uint32_t member) {
     struct sim_member *body = &sim->members[member];
     if (sim->config.is_crowded && sim->crowd < TOPICS_CROWD && sim_honest(body) && body->replica != NULL)
         topics_crowd(sim, body);
-    if (!prng_chance(&sim->workload, 2, sim->config.members)) return;
+    if (sim->config.has_record || !prng_chance(&sim->workload, 2, sim->config.members)) return;
     if (sim_has_cases(sim)) sim_jury_act(sim);
     if (sim->config.has_checks) return;
     if (prng_chance(&sim->workload, 1, 2)) sim_rounds_act(sim);

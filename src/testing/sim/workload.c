@@ -156,6 +156,7 @@ void sim_start_workload(struct sim *sim) {
     for (uint32_t i = 0; i < sim->config.members && sim->config.submit_every_us > 0; i++) submit_later(sim, i);
     if (sim->config.changes > 0) change_later(sim);
     if (sim->config.has_checks) sim_schedule(sim, (struct sim_event){.at_us = sim->now_us, .kind = ON_CHECKS});
+    if (sim->config.has_record) sim_schedule(sim, (struct sim_event){.at_us = sim->now_us, .kind = ON_TRACKS});
 }
 
 /* Half of the questions end with a verdict, and are followed by another one. */

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/ed25519.h"
+#include "oracle/track_oracle.h"
 #include "sim/hosts/hosts.h"
 
 void sim_trace(struct sim *sim, const char *format, ...) {
@@ -48,6 +49,7 @@ static void world_handle_event(struct sim *sim, const struct sim_event *event) {
     case ON_TWINS: sim_twins_on_tick(sim); break;
     case ON_CHANGE: sim_on_change(sim); break;
     case ON_CHECKS: sim_on_checks(sim); break;
+    case ON_TRACKS: sim_on_tracks(sim); break;
     case ON_CHECK_EVENT: sim_on_check_event(sim); break;
     case ON_HOSTS: sim_hosts_on_event(sim, event); break;
     case ON_COMING:
@@ -226,6 +228,7 @@ void sim_close(struct sim *sim) {
     sim_lists_close(sim);
     sim_trimmed_forget(sim, 0);
     sim_jury_close(sim);
+    track_oracle_free(sim->track_oracle);
     sim_check_model_close(sim);
     void *pieces[] = {sim->members, sim->liar, sim->lost,    sim->clock_us, sim->drift,  sim->drift_us, sim->side,
                       sim->faults,  sim->said, sim->blocked, sim->queues,   sim->events, sim->finals,   sim->sealed};

@@ -35,6 +35,7 @@ enum event_kind {
     ON_TWINS,
     ON_CHECKS,
     ON_CHECK_EVENT,
+    ON_TRACKS,
     ON_COMING, /* `extra`: the epoch in which it joins or is gone */
     ON_GOING,
     ON_HOSTS /* sim/hosts/state.h says what its fields mean */
@@ -290,6 +291,7 @@ struct sim {
     struct modelled_question *modelled;      /* trimmed_model.c: a list of the open ones */
     uint64_t modelled_height;                /* the newest that the model has seen */
     struct dissent_model *dissent;           /* allocated on first use */
+    struct track_oracle *track_oracle;       /* with has_record */
     struct jury_model *jury;                 /* likewise */
     struct check_model *check_model;         /* likewise */
     struct sim_pending_vote pending_vote;
@@ -532,6 +534,8 @@ struct open_check;
 /* A stage has begun, or is about to. */
 void sim_check_events_expect(struct sim *sim);
 void sim_on_check_event(struct sim *sim);
+/* If the run has a successor left, and a disk has the newest height. */
+void sim_succeed_at_newest(struct sim *sim);
 /* `open` may be NULL. */
 void sim_check_events_count(struct sim *sim, enum sim_check_event event, const struct open_check *open);
 
@@ -555,6 +559,19 @@ void sim_jury_check_height(struct sim_member *body);
 uint64_t sim_jury_last_leaf(const struct sim *sim);
 void sim_jury_put_table(const struct sim *sim, struct writer *writer);
 void sim_jury_close(struct sim *sim);
+
+/* tracks.c */
+#define SIM_TRACKED "sensors"
+/* The checker's name is borrowed from the body's roster. */
+void sim_tracks_proposal(const struct sim_member *body, uint32_t checker, uint32_t one_in,
+                         struct item_topic *ret_topic);
+/* Without its values, on the question that is so many before the present one. The body must be running. */
+struct item_tell sim_tracks_report(const struct sim_member *body, uint64_t back, char ret_text[SIM_ROUND_BYTES]);
+void sim_on_tracks(struct sim *sim);
+/* For each item, round's verdict and height, as for the jury's model. */
+void sim_tracks_executed(struct sim_member *body, uint32_t member, const struct item *item);
+void sim_tracks_check_verdict(struct sim_member *body, const struct record_belief *verdict);
+void sim_tracks_check_height(struct sim_member *body);
 
 /* trimmed_model.c */
 /* The replica's port `executed`. */

@@ -45,6 +45,11 @@ struct improviser {
     struct writer pieces; /* the parts of this move's frame */
 };
 
+/* improviser_truths.c */
+void improvise_truth(struct improviser *x, struct item_truth *truth);
+/* Turns some reports and proposals into ones for the topic of questions. */
+void improvise_for_tracked(struct improviser *x, struct item *item);
+
 /* improviser_values.c */
 uint64_t improvise_below(struct improviser *x, uint64_t bound);
 #define IMPROVISE_AMONG(x, type, ...)                                                                                \

@@ -290,7 +290,7 @@ static void improvise_item(struct improviser *x, struct item *item) {
     case ITEM_CLOSE_FAMILY: item->close_family.family = improvise_family(x); break;
     case ITEM_TOPIC: improvise_topic(x, item); break;
     case ITEM_CHECK: improvise_check(x, item); break;
-    case ITEM_TRUTH: item->truth.question = improvise_question(x).question; break;
+    case ITEM_TRUTH: improvise_truth(x, &item->truth); break;
     }
 }
 
@@ -347,8 +347,10 @@ struct slice improvise_items(struct improviser *x, uint32_t rules, uint32_t *ret
         item->kind = (enum item_kind)(ITEM_ASK + improvise_below(x, ITEM_TOPIC));
         if ((x->mood.items >> item->kind & 1) == 0) item->kind = ITEM_TELL;
         if (x->sim->config.has_checks && improvise_below(x, 3) == 0) item->kind = ITEM_CHECK;
+        if (x->sim->config.has_record && improvise_below(x, 3) == 0) item->kind = ITEM_TRUTH;
         improvise_item(x, item);
         if (sim_has_cases(x->sim)) improvise_for_jury(x, item);
+        if (x->sim->config.has_record) improvise_for_tracked(x, item);
         count += item_valid(item) == STATUS_OK && item_rules(item) <= rules;
     }
     /* A small group can't change without it. */
