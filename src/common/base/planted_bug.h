@@ -47,6 +47,8 @@
     X(DOCKET_SKIPS_UNDECIDED, docket_skips_undecided)                                                                \
     X(EARLY_AT_ANY_QUORUM, early_at_any_quorum)                                                                      \
     X(LAPSED_CASE_NOT_COUNTED, lapsed_case_not_counted)                                                              \
+    X(LEAD_NOT_TRIMMED, lead_not_trimmed)                                                                            \
+    X(OVERDUE_ANSWER_IS_FREE, overdue_answer_is_free)                                                                \
     X(LATE_SECRET_TAKEN, late_secret_taken)                                                                          \
     X(MINORITY_CERTIFIES_TABLE, minority_certifies_table)                                                            \
     X(EVERY_SECRET_AWAITED, every_secret_awaited)                                                                    \

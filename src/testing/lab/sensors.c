@@ -66,7 +66,7 @@ static void sensors_measure(struct sensors_game *game, bool is_reversed, struct 
     question->truth = prng_chance(&game->prng, 1, 3);
     for (uint32_t m = 0; m < game->members; m++)
         question->ratios[m] = prng_chance(&game->prng, 1, 50) ? 0 : 4 * (signal + sensors_noise(&game->prng));
-    if (game->attack == SENSORS_HONEST || game->attack == SENSORS_DRIFT) return;
+    if (game->attack == SENSORS_HONEST || game->attack > SENSORS_SKIPPED) return;
     for (uint32_t m = honest; m < game->members; m++) question->ratios[m] = -ITEM_LIMIT_QUANTA;
     if (game->attack == SENSORS_LOUD || sensors_lie_wins(game, question)) return;
     const bool is_withheld = game->attack == SENSORS_WITHHELD && prng_chance(&game->prng, 1, 2);
@@ -152,8 +152,9 @@ static void sensors_answer(struct sensors_game *game) {
          question++) {
         const bool is_wrong = question->verdict == 1 - question->truth;
         waiting += question->verdict != SENSORS_NO_VERDICT;
-        if (is_wrong && game->attack == SENSORS_SKIPPED) {
-            game->skipped[question->truth]++;
+        if (game->attack == SENSORS_LOST ? prng_chance(&game->prng, 1, 100)
+                                         : game->attack == SENSORS_SKIPPED && is_wrong) {
+            game->skipped[question->truth] += is_wrong;
         } else if (question->is_due) {
             game->known[question->truth]++;
             game->known_wrong[question->truth] += is_wrong;
@@ -197,8 +198,13 @@ bool sensors_keep_promise(const struct sensors_figures *figures) {
 }
 
 uint32_t sensors_print_table(FILE *out, uint32_t days, uint64_t seed) {
-    static const char *const names[SENSORS_ATTACKS] = {
-        "no liars", "loud liars", "an ambush", "a withheld quorum", "a checker skips its failures", "a sudden drift"};
+    static const char *const names[SENSORS_ATTACKS] = {"no liars",
+                                                       "loud liars",
+                                                       "an ambush",
+                                                       "a withheld quorum",
+                                                       "a checker skips its failures",
+                                                       "a sudden drift",
+                                                       "1 answer in 100 is lost"};
     static const uint32_t sizes[] = {4, 7, 25};
     uint32_t broken = 0;
     (void)fprintf(

@@ -15,6 +15,7 @@ enum sensors_attack {
     SENSORS_WITHHELD, /* they back it when it wins, and keep the quorum from half of the other questions */
     SENSORS_SKIPPED,  /* an ambush, and the checker never answers a wrong verdict */
     SENSORS_DRIFT,    /* for a tenth of the run, all sensors are wired the wrong way round */
+    SENSORS_LOST,     /* nobody lies, but one answer in a hundred never comes */
     SENSORS_ATTACKS,
 };
 enum { SENSORS_PER_DAY = 100, SENSORS_ONE_IN = 20 };

@@ -1,6 +1,7 @@
 #include "machine/questions/tracks.h"
 
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "machine/state.h"
 #include "wire/juries/round.h"
 
@@ -78,7 +79,8 @@ bool machine_waiting_next(const struct machine *machine, struct slice topic, boo
 /* Sealing. */
 
 static struct track_evidence tracks_evidence(const struct machine *machine, const uint8_t *steps, uint32_t places) {
-    return (struct track_evidence){steps, places, quorum_minority(machine->setting.context.heads)};
+    return (struct track_evidence){
+        steps, places, PLANTED_BUG(LEAD_NOT_TRIMMED) ? 0 : quorum_minority(machine->setting.context.heads)};
 }
 
 /* Reports that hold no place in the queue make no call, so that every verdict is answerable. */
@@ -201,7 +203,8 @@ static void tracks_retire_first(struct machine *machine, struct waiting_question
     struct waiting *waiting = &machine->subjects.waiting;
     uint8_t steps[MEMBERS_MAX * TRACK_HYPOTHESES_MAX];
     const size_t steps_count = machine_places(machine) * (size_t)tracks_terms(machine, one->topic)->hypotheses_count;
-    const bool stays = waiting_is_awaited(one) && track_expire(tracks_of(machine, one->topic), &one->question);
+    const bool stays = !PLANTED_BUG(OVERDUE_ANSWER_IS_FREE) && waiting_is_awaited(one) &&
+                       track_expire(tracks_of(machine, one->topic), &one->question);
     if (stays) {
         memset(steps, 0, steps_count);
         memcpy(steps, one->steps.data, one->steps.bytes);
