@@ -100,6 +100,7 @@ foreach name, arguments : {
   'dockets': [],
   'timing': [],
   'sealed': [],
+  'track_record': [],
   'audits': [],
   'jury_series': [],
   'true_rounds': [],

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/check.h"
 #include "cmd/client/evidence.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
@@ -31,7 +32,9 @@ static const struct option_spec options[] = {
     {"observation", "ID",
      "a name for what you observed; each counts once (default with --value: \"answer\", or the current minute)", 0},
     {"llr", "NATS", "for two hypotheses: the log-likelihood ratio; positive favours the first", 0},
-    {"loglik", "X,Y,...", "log-likelihoods in nats, one per hypothesis; only differences count", 0},
+    {"loglik", "X,Y,...",
+     "log-likelihoods in nats, one per hypothesis; only differences count. In a topic of questions: NAME=X,NAME=Y,...",
+     0},
     {"probability", "P", "for two hypotheses: the probability of the first, starting from even odds; not 0 or 1", 0},
     {"value", "NUMBER", "your answer to a question that asks for a number", 0},
     {"unit", "UNIT", "the value's unit; refused if the question uses another", 0},
@@ -39,13 +42,35 @@ static const struct option_spec options[] = {
     {"content", "FILE", "a supporting file, at most 64 KiB; its hash is kept forever", 0},
     {"observed-at", "TIME", "like 2026-01-02T03:04:05Z", 0},
     {"ack", "local|available|committed|final", "the acknowledgement to wait for (default local)", 0},
-    {"topic", "NAME", "QUESTION is a subject of this topic, such as an address in threats or the name of a series",
-     0},
+    {"topic", "NAME",
+     "QUESTION is a subject of this topic, such as an address in threats, the name of a series or monday-0900", 0},
     {"below", NULL, "in a list: the report is about the domain and all names below it", 0},
     {"for", "TIME", "in a list: it ends so long after it was observed, like 14d (default: the topic's lifetime)", 0},
     {"by-hand", NULL, "in a list: insist on it; as many members as an entry takes so overrule an `unblock`", 0},
     {0},
 };
+
+static bool tell_is_by_name(const struct invocation *invocation) {
+    return strchr(option_text(invocation, OPTION_LOGLIK, ""), '=') != NULL;
+}
+
+/* A name may have commas and equals signs, but a number has neither. So a comma ends a pair only after an equals sign. */
+static int tell_set_named(const struct invocation *invocation, json_t *tell) {
+    json_t *named = json_object();
+    MUST(json_object_set_new(tell, "loglik", named));
+    for (const char *name = option_text(invocation, OPTION_LOGLIK, ""), *end; name != NULL;
+         name = *end == ',' ? end + 1 : NULL) {
+        end = strchrnul(strchrnul(name, '='), ',');
+        const char *equals = memrchr(name, '=', (size_t)(end - name));
+        const size_t bytes = equals != NULL ? (size_t)(equals - name) : 0;
+        if (json_object_getn(named, name, bytes) != NULL)
+            return command_misuse(invocation, "--loglik names \"%.*s\" twice", (int)bytes, name);
+        if (bytes == 0 ||
+            json_object_setn_new(named, name, bytes, json_stringn(equals + 1, (size_t)(end - equals - 1))) != 0)
+            return command_misuse(invocation, "--loglik takes a name with each number, like empty=-3.2,occupied=0");
+    }
+    return COMMAND_DONE;
+}
 
 static json_t *tell_request_body(const struct invocation *invocation, uint64_t for_us) {
     json_t *tell = json_object();
@@ -123,7 +148,10 @@ static int tell_check_options(const struct invocation *invocation, uint64_t *ret
             invocation, status_name(STATUS_NOT_A_NUMBER),
             "--probability takes one number, like 0.9; with more hypotheses, give the logarithm of each likelihood to --loglik. "
             "A model's scores are no likelihoods: for those, see --one-in in `man credimus-topic`");
-    if (!option_given(invocation, OPTION_OBSERVATION) && !option_given(invocation, OPTION_VALUE))
+    if (tell_is_by_name(invocation) && !option_given(invocation, OPTION_TOPIC))
+        return command_misuse(invocation, "--loglik with names needs a topic of questions as --topic");
+    if (!option_given(invocation, OPTION_OBSERVATION) && !option_given(invocation, OPTION_VALUE) &&
+        strcmp(option_text(invocation, OPTION_TOPIC, TOPIC_THREATS), TOPIC_THREATS) == 0)
         return command_misuse(invocation, "missing option: --observation, a name for what you observed");
     if (option_given(invocation, OPTION_UNIT) && !option_given(invocation, OPTION_VALUE))
         return command_misuse(invocation, "--unit can only be used with --value");
@@ -146,7 +174,8 @@ static int tell_run(const struct invocation *invocation) {
     const char *content = option_text(invocation, OPTION_CONTENT, NULL);
     enum status status = content != NULL ? evidence_set_content(tell, content, &detail) : STATUS_OK;
     if (status == STATUS_OK) {
-        code = evidence_set_target(invocation, tell);
+        if (tell_is_by_name(invocation)) code = tell_set_named(invocation, tell);
+        if (code == COMMAND_DONE) code = evidence_set_target(invocation, tell);
         if (code == COMMAND_DONE) code = tell_post(invocation, tell, ack);
     } else {
         code = command_refuse(invocation, status_name(status), "%s", detail.text);

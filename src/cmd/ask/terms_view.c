@@ -60,7 +60,7 @@ void terms_view_print(const json_t *owner) {
     (void)printf("  Terms: ");
     if (strcmp(mode, "number") == 0) {
         terms_view_print_tolerance(owner, decide_at, cap);
-    } else if (reply_whole(terms, "one_in") > 0 && strcmp(mode, "panel") == 0) {
+    } else if (reply_whole(terms, "one_in") > 0 && (strcmp(mode, "panel") == 0 || strcmp(mode, "tracked") == 0)) {
         (void)printf("one-in %lld%s", reply_whole(terms, "one_in"),
                      json_is_true(json_object_get(terms, "by_class")) ? ", by-class" : "");
     } else {

@@ -35,6 +35,16 @@ static void topic_print_checkers(const json_t *checkers) {
     (void)printf(" ends without a table.\n  Each vote also shows how sure its model is.\n");
 }
 
+static void topic_print_checker(const json_t *topic) {
+    const long long one_in = reply_whole(topic, "check_one_in");
+    (void)printf("  Verdicts are earned from a track record. %s answers ",
+                 screen_name(reply_text(topic, "checker", "?")));
+    (void)(one_in > 1 ? printf("one drawn question in %lld", one_in) : printf("each question"));
+    (void)printf(" within ");
+    number_view_print_duration(json_number_value(json_object_get(topic, "answer_within")));
+    (void)printf(", and at most %lld verdicts wait for that.\n", reply_whole(topic, "waiting_max"));
+}
+
 /* The Traffic Light Protocol's words for who may get the results. */
 static void topic_print_marking(const char *marking) {
     static const char *const readers[][2] = {{"green", "your community"},
@@ -49,16 +59,20 @@ static void topic_print_marking(const char *marking) {
 }
 
 static void topic_print_purpose(const json_t *topic, const char *kind) {
-    const bool is_list = strcmp(kind, "list") == 0, is_series = strcmp(kind, "series") == 0;
-    (void)fputs(is_list ? "  In this list, members report subjects as "
-                : is_series
-                    ? "  In this series, members report readings, and the group certifies one number for each round"
-                    : "  In this jury, members label each case as ",
-                stdout);
+    static const char *const words[][2] = {
+        {"In this list, members report subjects as ", "A report counts for"},
+        {"In this series, members report readings, and the group certifies one number for each round",
+         "A round with too few readings is dropped after"},
+        {"In this topic, members report a log-likelihood for each answer to a question: ",
+         "A question that too few have reported on to begin is dropped after"},
+        {"In this jury, members label each case as ", "A case with too few votes is dropped after"}};
+    const int k = strcmp(kind, "list") == 0       ? 0
+                  : strcmp(kind, "series") == 0   ? 1
+                  : strcmp(kind, "question") == 0 ? 2
+                                                  : 3;
+    (void)printf("  %s", words[k][0]);
     topic_print_names(json_object_get(topic, "hypotheses"), " or ");
-    (void)printf(".\n  %s ", is_list     ? "A report counts for"
-                             : is_series ? "A round with too few readings is dropped after"
-                                         : "A case with too few votes is dropped after");
+    (void)printf(".\n  %s ", words[k][1]);
     number_view_print_duration(json_number_value(json_object_get(topic, "lifetime")));
     (void)puts(".");
     topic_print_marking(reply_text(topic, "marking", "?"));
@@ -69,7 +83,10 @@ static void topic_print_terms(const json_t *topic) {
     const char *kind = reply_text(topic, "kind", "list");
     bool is_list = strcmp(kind, "list") == 0;
     topic_print_purpose(topic, kind);
-    if (!is_list) round_view_print_topic(topic);
+    if (strcmp(kind, "question") == 0)
+        topic_print_checker(topic);
+    else if (!is_list)
+        round_view_print_topic(topic);
     witness_view_print_terms(topic);
     topic_print_checkers(json_object_get(topic, "checkers"));
     terms_view_print(topic);
@@ -87,6 +104,8 @@ static void topic_print_adopted(const json_t *topic) {
     if (strcmp(kind, "list") == 0)
         (void)printf("%lld listed and %lld disputed, of %lld with reports\n", reply_whole(topic, "listed"),
                      reply_whole(topic, "disputed"), reply_whole(topic, "subjects"));
+    else if (strcmp(kind, "question") == 0)
+        (void)printf("a topic of questions, with %lld open\n", reply_whole(topic, "subjects"));
     else
         (void)printf("a %s, with %lld open or recent %s\n", screen_name(kind), reply_whole(topic, "subjects"),
                      strcmp(kind, "jury") == 0 ? "cases" : "rounds");
@@ -98,6 +117,11 @@ static void topic_print_loss(const json_t *topic) {
     if (strcmp(reply_text(topic, "kind", "list"), "list") == 0)
         (void)printf("The end of %s drops its %lld entries, and the reports on %lld subjects.\n", name,
                      reply_whole(topic, "listed"), reply_whole(topic, "subjects"));
+    else if (json_object_get(topic, "checker") != NULL)
+        (void)printf(
+            "The end of %s drops its track record for good, with its open and waiting questions and its tables.\n"
+            "To keep a table, save it first: credimus certificate MEMBER_DIR --topic %s --after 0 -o FILE\n",
+            name, name);
     else if (reply_whole(json_object_get(topic, "terms"), "one_in") == 0)
         (void)printf("The end of %s drops its open rounds. A sealed one is then found only by its id.\n", name);
     else
@@ -263,6 +287,7 @@ enum {
     OPTION_WINDOW,
     OPTION_PERIOD,
     OPTION_CHECK_LIMIT,
+    OPTION_ANSWER_WITHIN,
     OPTION_FIRST_PLAIN
 };
 
@@ -273,23 +298,29 @@ static const struct option_spec topic_options[] = {
     {"objections", "N", "of a list: how many entries one member can hold back (256)", 0},
     {"terms", "FILE", "terms in JSON, as `credimus fit` writes them; other options go over them", 0},
     {"one-in", "K",
-     "of a calibrated jury: at most 1 case in K gets a wrong verdict, if cases are like the known ones", 0},
+     "of a calibrated jury: at most 1 case in K gets a wrong verdict, if cases are like the known ones; of questions: the bound on their record (20)",
+     0},
     {"by-class", NULL, "of a new calibrated jury: that holds within each true class", 0},
     {"early", NULL, "of a calibrated jury: after its quorum, a case waits only for ballots that could change it", 0},
     {"no-early", NULL, "of a calibrated jury: it waits for all, as in a new jury", 0},
-    {"deadline", "TIME|none", "of a calibrated jury: a begun case gets its row by then, even without a quorum (none)",
-     0},
+    {"deadline", "TIME|none",
+     "of a calibrated jury or questions: a begun one gets its row by then, even without a quorum (none; 1d)", 0},
     {"checkers", "NAME,...", "of a calibrated jury: the members who may spot-check it; only a new jury can get some",
      0},
     {"secret", NULL, "of a new jury: ballots stay secret until voting has closed", 0},
     {"tolerance", "NUMBER|PERCENT", "of a series: how far honest readings may be apart, like 0.5 or 2%", 0},
-    {"hypotheses", "A,B,...", "of a new list or jury (malicious,benign; pass,fail)", 0},
+    {"hypotheses", "A,B,...", "of a new list, jury or topic of questions (malicious,benign; pass,fail)", 0},
     {"prior", "P,...", "their probabilities before any report (equal)", 0},
     {"lifetime", "TIME", "how long a report counts, or waits for the others (180d; 30d; 7d)", 0},
-    {"window", "TIME", "how long a jury or a series waits for the rest, after a quorum (10m; 30s)", 0},
+    {"window", "TIME", "how long the last members are waited for, after a quorum (10m; in a series, 30s)", 0},
     {"period", "TIME", "of a new series: the length of a round (1m)", 0},
     {"check-limit", "TIME", "with checkers: a spot check lapses unless it is final after this time (7d)", 0},
-    {"kind", "list|jury|series", "of a new topic (list)", 0},
+    {"answer-within", "TIME",
+     "of questions: an answer is overdue after this time, and can be corrected until then (7d)", 0},
+    {"kind", "list|jury|series|question", "of a new topic (list)", 0},
+    {"checker", "NAME", "of questions: the member that tells the group the truth afterwards", 0},
+    {"check-one-in", "S", "of questions: only one in S is drawn for an answer (1)", 0},
+    {"waiting-max", "N", "of questions: verdicts pause while so many await their answers (1000)", 0},
     {"unit", "UNIT", "of a new series (none)", 0},
     {"decimals", "N", "of a new series (3)", 0},
     {"cap", "NATS", "the most that one member's reports can count, or the worth of a vote (2.298; 1.386)", 0},
@@ -369,11 +400,12 @@ static void topic_add_checkers(const struct invocation *invocation, json_t *prop
 }
 
 static int topic_run_propose(const struct invocation *invocation) {
-    static const char *const plain[] = {"kind",        "unit",       "decimals",         "cap",    "rho", "decide_at",
-                                        "min_support", "min_margin", "min_contributors", "marking"};
+    static const char *const plain[] = {
+        "kind",      "checker",     "check_one_in", "waiting_max",      "unit",   "decimals", "cap", "rho",
+        "decide_at", "min_support", "min_margin",   "min_contributors", "marking"};
     json_t *proposal;
     uint64_t duration_us;
-    for (uint32_t option = OPTION_LIFETIME; option <= OPTION_CHECK_LIMIT; option++)
+    for (uint32_t option = OPTION_LIFETIME; option <= OPTION_ANSWER_WITHIN; option++)
         if (option_given(invocation, option) &&
             options_duration(invocation->values[option], &duration_us) != STATUS_OK)
             return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, topic_options[option].name,
@@ -403,6 +435,7 @@ static int topic_run_propose(const struct invocation *invocation) {
     }
     for (uint32_t option = OPTION_LIFETIME; option <= OPTION_PERIOD; option++)
         evidence_set_duration(proposal, topic_options[option].name, option_text(invocation, option, NULL));
+    evidence_set_duration(proposal, "answer_within", option_text(invocation, OPTION_ANSWER_WITHIN, NULL));
     for (uint32_t i = 0; i < sizeof plain / sizeof plain[0]; i++)
         evidence_set_text(proposal, plain[i], option_text(invocation, OPTION_FIRST_PLAIN + i, NULL));
     return topic_send(invocation, proposal);

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "codec/utf8.h"
 
-enum { FIELDS_MAX = 32 };
+enum { FIELDS_MAX = 64 };
 
 static bool json_is_digit(uint8_t c) { return c >= '0' && c <= '9'; }
 
@@ -240,7 +240,7 @@ static enum status json_refuse_value(const struct json_field *field, enum status
 }
 
 static enum status json_take_field(struct json *json, const struct json_field *fields, size_t count, void *form,
-                                   uint32_t *present, struct refusal *ret_refusal) {
+                                   uint64_t *present, struct refusal *ret_refusal) {
     struct slice name = {NULL, 0};
     if (json_take_string(json, &name) != STATUS_OK || json_take_mark(json, ':') != STATUS_OK)
         return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "not JSON: expected a field name and a colon");
@@ -249,12 +249,12 @@ static enum status json_take_field(struct json *json, const struct json_field *f
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%.*s: there is no such field", REFUSAL_QUOTE(name));
     if (*present >> found & 1)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "%s: the field appears twice", fields[found].name);
-    *present |= UINT32_C(1) << found;
+    *present |= UINT64_C(1) << found;
     enum status status = fields[found].take(json, form);
     return status == STATUS_OK ? STATUS_OK : json_refuse_value(&fields[found], status, ret_refusal);
 }
 
-static enum status check_required(const struct json_field *fields, size_t count, uint32_t present,
+static enum status check_required(const struct json_field *fields, size_t count, uint64_t present,
                                   struct refusal *ret_refusal) {
     for (size_t i = 0; i < count; i++) {
         if (fields[i].is_required && !(present >> i & 1))
@@ -264,7 +264,7 @@ static enum status check_required(const struct json_field *fields, size_t count,
 }
 
 enum status json_take_object(struct json *json, const struct json_field *fields, size_t fields_count, void *form,
-                             uint32_t *ret_present, struct refusal *ret_refusal) {
+                             uint64_t *ret_present, struct refusal *ret_refusal) {
     CHECK(fields_count <= FIELDS_MAX);
     if (json_peek(json) != '{') {
         bool is_value = other_kind(json) == STATUS_BAD_TYPE;
@@ -272,7 +272,7 @@ enum status json_take_object(struct json *json, const struct json_field *fields,
                            is_value ? "a JSON object was expected" : "not JSON: an object was expected");
     }
     json->at++;
-    uint32_t present = 0;
+    uint64_t present = 0;
     bool is_first = true;
     bool more;
     for (;;) {

@@ -50,10 +50,10 @@ struct json_field {
     const char *hint; /* what a good value looks like, for refusals; may be NULL */
 };
 
-/* Takes one object, at most 32 fields. `ret_present` has bit i set when fields[i] was there. Failures name the field
+/* Takes one object, at most 64 fields. `ret_present` has bit i set when fields[i] was there. Failures name the field
  * in `ret_refusal`: an unknown one STATUS_BAD_VALUE, a repeated one STATUS_DUPLICATE, a missing one STATUS_MISSING. */
 enum status json_take_object(struct json *json, const struct json_field *fields, size_t fields_count, void *form,
-                             uint32_t *ret_present, struct refusal *ret_refusal) MUST_USE;
+                             uint64_t *ret_present, struct refusal *ret_refusal) MUST_USE;
 
 /* STATUS_TRAILING_BYTES when anything but white space is left. */
 enum status json_end(struct json *json) MUST_USE;

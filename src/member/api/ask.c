@@ -245,7 +245,7 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [COMPAT] = {"compat", ask_form_take_compat, false, "expected \"" COMPAT_FIRST "\""},
 };
 
-static bool ask_form_has_field(uint32_t present, int field) { return (present >> field & 1) != 0; }
+static bool ask_form_has_field(uint64_t present, int field) { return (present >> field & 1) != 0; }
 
 /* Which hypothesis a canary names. */
 static enum status find_canary(const struct item_ask *ask, struct slice canary, uint32_t *ret_opening,
@@ -267,7 +267,7 @@ static bool has_blank(const struct item_ask *ask) {
     return utf8_blank(ask->title) || (ask->family.bytes > 0 && utf8_blank(ask->family));
 }
 
-static enum status check_ask(const struct draft *draft, uint32_t present, uint32_t prior_count,
+static enum status check_ask(const struct draft *draft, uint64_t present, uint32_t prior_count,
                              struct refusal *ret_refusal) {
     bool has_both = ask_form_has_field(present, PRIOR) && ask_form_has_field(present, PRIOR_QUANTA);
     bool has_prior = ask_form_has_field(present, PRIOR) || ask_form_has_field(present, PRIOR_QUANTA);
@@ -293,7 +293,7 @@ static enum status check_ask(const struct draft *draft, uint32_t present, uint32
 }
 
 /* Checks the required and forbidden fields for each kind of question. */
-static enum status check_kind(bool is_number, uint32_t present, struct refusal *ret_refusal) {
+static enum status check_kind(bool is_number, uint64_t present, struct refusal *ret_refusal) {
     static const int of_labels[] = {COMPAT, HYPOTHESES, PRIOR, PRIOR_QUANTA, RHO, DECIDE_AT, CANARY, FAMILY},
                      of_numbers[] = {UNIT, DECIMALS, TOLERANCE};
     const int *strange = is_number ? of_labels : of_numbers;
@@ -326,7 +326,7 @@ static enum status settle_number(const struct ask_form *form, struct refusal *re
     return STATUS_OK;
 }
 
-static enum status settle_standing(const struct ask_form *form, uint32_t present, struct refusal *ret_refusal) {
+static enum status settle_standing(const struct ask_form *form, uint64_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = form->ask;
     if (ask_form_has_field(present, LIFETIME) && ask_form_has_field(present, STANDING) && !form->is_standing)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "lifetime: only standing questions have one");
@@ -340,7 +340,7 @@ static enum status settle_standing(const struct ask_form *form, uint32_t present
 }
 
 /* Without a deadline, one silent member would hold the verdict back for good. */
-static enum status settle_waiting(struct item_ask *ask, uint32_t present, struct refusal *ret_refusal) {
+static enum status settle_waiting(struct item_ask *ask, uint64_t present, struct refusal *ret_refusal) {
     if (!ask->waits_for_all) return STATUS_OK;
     if (ask->about.lifetime_us > 0)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
@@ -358,7 +358,7 @@ static enum status settle_subject(struct draft *draft, const struct ask_form *fo
 }
 
 /* `independent` chooses between the two trimmed modes, and may repeat what `mode` says. */
-static enum status ask_form_settle_mode(const struct ask_form *form, uint32_t present, struct refusal *ret_refusal) {
+static enum status ask_form_settle_mode(const struct ask_form *form, uint64_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = form->ask;
     if (!ask_form_has_field(present, MODE)) ask->mode = form->is_independent ? MODE_INDEPENDENT : MODE_MEDIAN;
     if (!ask_form_has_field(present, INDEPENDENT) || form->is_independent == (ask->mode == MODE_INDEPENDENT))
@@ -368,7 +368,7 @@ static enum status ask_form_settle_mode(const struct ask_form *form, uint32_t pr
                        question_mode_name(ask->mode));
 }
 
-static enum status ask_form_settle_trimmed(const struct draft *draft, const struct ask_form *form, uint32_t present,
+static enum status ask_form_settle_trimmed(const struct draft *draft, const struct ask_form *form, uint64_t present,
                                            struct refusal *ret_refusal) {
     static const char expiring[] = "its bound on wrong verdicts holds only for evidence that stays";
     static const char bounded[] = "its verdicts already allow for all liars below a third";
@@ -399,7 +399,7 @@ static enum status ask_form_settle_trimmed(const struct draft *draft, const stru
         RULES_TRIMMED, RULES_TRIMMED);
 }
 
-static enum status ask_form_settle_ownerless(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
+static enum status ask_form_settle_ownerless(struct draft *draft, uint64_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = &draft->item.ask;
     if (!mode_is_trimmed(ask->mode))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "one_in: a %s has no bound on wrong verdicts",
@@ -417,7 +417,7 @@ static enum status ask_form_settle_ownerless(struct draft *draft, uint32_t prese
 }
 
 /* Call once all else is settled. */
-static enum status ask_form_settle_pool(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
+static enum status ask_form_settle_pool(struct draft *draft, uint64_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = &draft->item.ask;
     if (ask->mode != MODE_POOL || draft->rules == RULES_FIRST) return STATUS_OK;
     bool is_of_old = item_ask_may_be_first_pool(ask);
@@ -435,7 +435,7 @@ static enum status ask_form_settle_pool(struct draft *draft, uint32_t present, s
 enum status form_take_ask(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     struct item_ask *ask = &draft->item.ask;
     struct ask_form form = {.ask = ask};
-    uint32_t present;
+    uint64_t present;
     draft->content = slice_of(NULL, 0);
     draft->opening = OPENING_ORDINARY;
     draft->first_cap = 0;

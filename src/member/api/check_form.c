@@ -10,7 +10,7 @@
 
 static enum status check_form_take_whole(struct json *json, const struct json_field *fields, size_t count, void *form,
                                          struct refusal *ret_refusal) {
-    uint32_t present;
+    uint64_t present;
     TRY(json_take_object(json, fields, count, form, &present, ret_refusal));
     return json_end(json) == STATUS_OK ? STATUS_OK
                                        : refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
@@ -37,7 +37,7 @@ enum status check_form_take_checkers(struct json *json, struct checkers_form *fo
     static const struct json_field fields[] = {{"members", check_form_take_names, false, NULL},
                                                {"time_limit", check_form_take_limit, false, NULL}};
     struct refusal refusal;
-    uint32_t present;
+    uint64_t present;
     if (json_peek(json) != '{') return check_form_take_names(json, form);
     TRY(json_take_object(json, fields, sizeof fields / sizeof *fields, form, &present, &refusal));
     return present != 0 ? STATUS_OK : STATUS_BAD_VALUE;

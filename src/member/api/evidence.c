@@ -55,9 +55,42 @@ static enum status evidence_form_take_llr(struct json *json, void *form) {
     return status;
 }
 
+/* Only the differences mean anything, and a topic of questions caps them far below what an item holds. So nothing is lost here. */
+static enum status evidence_form_shift(struct draft *draft) {
+    struct item_tell *tell = &draft->item.tell;
+    int64_t most = INT64_MIN;
+    for (uint32_t i = 0; i < tell->loglik_count; i++) most = tell->loglik[i] > most ? tell->loglik[i] : most;
+    if (most == INT64_MIN) {
+        draft->advice = "loglik: at least one hypothesis must have a likelihood above zero";
+        return STATUS_BAD_VALUE;
+    }
+    for (uint32_t i = 0; i < tell->loglik_count; i++)
+        tell->loglik[i] = -(int64_t)num_min_u64((uint64_t)most - (uint64_t)tell->loglik[i], ITEM_LIMIT_QUANTA);
+    return STATUS_OK;
+}
+
+static enum status evidence_form_take_named(struct json *json, struct draft *draft) {
+    struct item_tell *tell = &draft->item.tell;
+    TRY(json_take_mark(json, '{'));
+    for (uint32_t i = 0; json_peek(json) != '}'; i++) {
+        if (i == TRACK_HYPOTHESES_MAX) return STATUS_TOO_MANY;
+        if (i > 0) TRY(json_take_mark(json, ','));
+        TRY(json_take_string(json, &draft->names[i]));
+        TRY(json_take_mark(json, ':'));
+        draft->unreadable = draft->names[i];
+        TRY(number_take_loglik(json, &tell->loglik[i]));
+        draft->unreadable = slice_of(NULL, 0);
+        draft->names_count++;
+    }
+    tell->loglik_count = draft->names_count;
+    TRY(json_take_mark(json, '}'));
+    return evidence_form_shift(draft);
+}
+
 static enum status evidence_form_take_loglik(struct json *json, void *form) {
     struct draft *draft = form;
     struct item_tell *tell = &draft->item.tell;
+    if (json_peek(json) == '{') return evidence_form_take_named(json, draft);
     enum status status =
         number_take_all_nearest(json, HYPOTHESES_MAX, tell->loglik, &tell->loglik_count, &draft->flaws);
     if (draft->flaws.is_infinite)
@@ -248,20 +281,27 @@ static const struct json_field tell_fields[TELL_FIELDS] = {
 #define EVIDENCE_HOW_TO_ROUND "to round it, add --round, \"round\": true over HTTP, or round=True in Python"
 
 /* `round` may follow the numbers, so only the whole object shows whether they are too fine. */
-static enum status evidence_form_take_fields(struct json *json, struct draft *draft, uint32_t *ret_present,
+static enum status evidence_form_take_fields(struct json *json, struct draft *draft, uint64_t *ret_present,
                                              struct refusal *ret_refusal) {
     draft->may_round = false;
     draft->flaws = (struct number_flaws){0};
     draft->advice = NULL;
+    draft->names_count = 0;
+    draft->unreadable = slice_of(NULL, 0);
     enum status status = json_take_object(json, tell_fields, TELL_FIELDS, draft, ret_present, ret_refusal);
     if (draft->advice != NULL) return refusal_say(ret_refusal, status, "%s", draft->advice);
+    if (draft->unreadable.bytes > 0)
+        return refusal_say(
+            ret_refusal, status,
+            "loglik: expected a number for \"%.*s\", or \"-inf\" as a string. For NaN, leave the report out",
+            REFUSAL_QUOTE(draft->unreadable));
     if (status != STATUS_OK || !draft->flaws.is_rounded || draft->may_round) return status;
     return refusal_say(ret_refusal, STATUS_TOO_FINE, "%s: %s; " EVIDENCE_HOW_TO_ROUND,
                        *ret_present >> LLR & 1 ? "llr" : "loglik", status_text(STATUS_TOO_FINE));
 }
 
 /* How many of the fields in `mask` are there. */
-static unsigned count_of(uint32_t present, uint32_t mask) { return (unsigned)__builtin_popcount(present & mask); }
+static unsigned count_of(uint64_t present, uint32_t mask) { return (unsigned)__builtin_popcountll(present & mask); }
 
 /* Checks a tell or retraction, in which only the observation can be malformed. */
 static enum status evidence_check_item(const struct item *item, struct refusal *ret_refusal) {
@@ -289,7 +329,7 @@ static enum status evidence_form_check_marks(const struct draft *draft, struct r
     return STATUS_OK;
 }
 
-static enum status evidence_form_check_tell(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
+static enum status evidence_form_check_tell(struct draft *draft, uint64_t present, struct refusal *ret_refusal) {
     unsigned values = count_of(present, 1u << LLR | 1u << LOGLIK | 1u << PROBABILITY | 1u << VALUE | 1u << VOTE);
     if (values == 0)
         return refusal_say(
@@ -314,6 +354,9 @@ enum status form_settle_listed(const struct draft *draft, struct refusal *ret_re
     if (draft->item.kind != ITEM_TELL || draft->encoded.bytes > 0) return STATUS_OK;
     if (draft->has_vote)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "vote: only a jury takes one, with its topic and subject");
+    if (draft->names_count > 0)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "loglik: only a topic of questions takes it by name, with its topic and subject");
     if (draft->item.tell.is_value && draft->item.tell.subject.topic.bytes > 0)
         return refusal_say(ret_refusal, STATUS_WANTS_HYPOTHESES,
                            "value: this topic is a list, which takes llr, loglik or probability");
@@ -323,7 +366,7 @@ enum status form_settle_listed(const struct draft *draft, struct refusal *ret_re
 
 enum status form_take_tell(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     struct item_tell *tell = &draft->item.tell;
-    uint32_t present;
+    uint64_t present;
     draft->item.kind = ITEM_TELL;
     draft->content = draft->value = draft->unit = slice_of(NULL, 0);
     tell->subject = (struct item_subject){.topic.bytes = 0};
@@ -391,7 +434,7 @@ enum status form_take_retract(struct json *json, struct draft *draft, struct ref
         {"topic", evidence_form_take_topic, false, "expected the name of a topic"},
         {"subject", evidence_form_take_subject, false, "expected text that is not blank"},
     };
-    uint32_t present;
+    uint64_t present;
     draft->item.kind = ITEM_RETRACT;
     draft->item.retract.question = (struct question_id){{0}};
     draft->item.retract.subject = (struct item_subject){.topic.bytes = 0};
@@ -408,7 +451,7 @@ static enum status evidence_form_take_close_question(struct json *json, void *fo
 enum status form_take_close(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     static const struct json_field fields[] = {
         {"question", evidence_form_take_close_question, true, "expected 32 hexadecimal digits"}};
-    uint32_t present;
+    uint64_t present;
     draft->item.kind = ITEM_CLOSE;
     draft->content = slice_of(NULL, 0);
     return json_take_object(json, fields, sizeof fields / sizeof fields[0], draft, &present, ret_refusal);

@@ -8,7 +8,7 @@
  *     close    {question}
  *
  * A tell or retract may have {topic, subject} in place of its question, whose id is then left at zeros. Such a tell may
- * have a vote and its odds, and may lack its observation, until api/round.h or form_settle_listed has judged it. In a list it may have
+ * have a vote and its odds, or a loglik by name, and may lack its observation, until api/round.h or form_settle_listed has judged it. In a list it may have
  * {reach, for | until, by_hand}.
  * Amounts are in nats, durations in seconds. Invariant: a draft that comes back with STATUS_OK satisfies item_valid;
  * the replica does the checks that need the state, such as whether the question exists. */
@@ -44,6 +44,10 @@ struct draft {
     struct number_flaws flaws; /* of the log-likelihoods */
     const char *advice;        /* if set, replaces the detail of a field's refusal */
     struct slice vote;         /* a hypothesis; with NULL data, an abstention */
+    uint32_t
+        names_count; /* of log-likelihoods that came with their hypotheses, until api/round.h has put them in order */
+    struct slice names[TRACK_HYPOTHESES_MAX];
+    struct slice unreadable;   /* the one of them whose number was refused, or empty */
     struct hashed_item hashed; /* for the caller's use; its item is NULL unless that has hashed it */
 };
 

@@ -3,9 +3,11 @@
 #include <inttypes.h>
 
 #include "api/check_render.h"
+#include "api/purpose.h"
 #include "api/render.h"
 #include "api/round.h"
 #include "base/rules.h"
+#include "belief/questions/track.h"
 #include "codec/rfc3339.h"
 
 static void jury_put_odds(struct text *text, const struct terms *terms) {
@@ -16,8 +18,14 @@ static void jury_put_odds(struct text *text, const struct terms *terms) {
     text_format(text, ", \"by_class\": %s", terms->is_by_class ? "true" : "false");
 }
 
+static void jury_put_reason(struct text *text, enum track_reason reason) {
+    render_word(text, "reason", reason != REASON_NONE ? track_reason_name(reason) : NULL);
+    render_word(text, "reason_detail", reason != REASON_NONE ? track_reason_text(reason) : NULL);
+}
+
 void jury_put_case(struct text *text, const struct record_belief *belief) {
-    if (!record_belief_is_case(belief)) return;
+    if (record_belief_is_tracked(belief)) jury_put_reason(text, belief->reason);
+    if (!record_belief_is_case(belief) || record_belief_is_tracked(belief)) return;
     text_put_text(text, ", \"jury\": {");
     jury_put_odds(text, &belief->terms);
     text_format(text, ", \"odds\": %" PRIu32 ", \"members\": %" PRIu32 "}", belief->odds, belief->heads);
@@ -25,13 +33,26 @@ void jury_put_case(struct text *text, const struct record_belief *belief) {
 
 /* Ballots. */
 
+/* Of a report on a question with a track record, the docket keeps its favourite and how far that leads. */
+static void jury_put_leaning(struct text *text, const struct record_belief *belief,
+                             const struct docket_ballot *ballot) {
+    text_put_text(text, ", \"favours\": ");
+    purpose_put_string_or_null(text, ballot->vote >= 0 ? belief->hypotheses[ballot->vote] : slice_of(NULL, 0));
+    text_format(text, ", \"nats\": %.2f}", (double)ballot->odds / TRACK_STEPS_PER_NAT);
+}
+
 void jury_put_ballots(struct text *text, const struct roster *roster, const struct record_belief *belief,
                       const struct docket_entry *entry) {
-    text_put_text(text, ", \"ballots\": [");
+    const bool is_tracked = record_belief_is_tracked(belief);
+    text_format(text, ", \"%s\": [", is_tracked ? "reports" : "ballots");
     for (uint32_t i = 0; i < entry->ballots_count; i++) {
         const struct docket_ballot *ballot = &entry->ballots[i];
         if (i > 0) text_put_text(text, ", ");
         render_open_member(text, roster, ballot->member);
+        if (is_tracked) {
+            jury_put_leaning(text, belief, ballot);
+            continue;
+        }
         round_put_vote(text, belief, ballot->vote);
         text_format(text, ", \"odds\": %" PRIu32 "}", ballot->odds);
     }

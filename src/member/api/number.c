@@ -107,6 +107,16 @@ enum status number_take_all_nearest(struct json *json, uint32_t most, int64_t *r
     return STATUS_OK;
 }
 
+enum status number_take_loglik(struct json *json, int64_t *ret_quanta) {
+    struct slice text;
+    TRY(json_take_number(json, &text));
+    const enum status status = decimal_round(text, 9, ret_quanta);
+    if (status == STATUS_OK) return STATUS_OK;
+    if (status == STATUS_OVERFLOW ? text.data[0] != '-' : !scan_is(text, "-inf -infinity")) return status;
+    *ret_quanta = INT64_MIN;
+    return STATUS_OK;
+}
+
 enum status number_take_time(struct json *json, uint64_t *ret_us) {
     struct slice text;
     int64_t value;

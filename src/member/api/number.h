@@ -21,6 +21,9 @@ enum status number_take_nearest(struct json *json, int64_t *ret_quanta, struct n
 enum status number_take_all_nearest(struct json *json, uint32_t most, int64_t *ret_quanta, uint32_t *ret_count,
                                     struct number_flaws *flaws) MUST_USE;
 
+/* A log-likelihood of any size, as the nearest quanta. "-inf" in a string, and whatever is too far below 0, is INT64_MIN. */
+enum status number_take_loglik(struct json *json, int64_t *ret_quanta) MUST_USE;
+
 /* A probability strictly between 0 and 1, to ln(p / (1 - p)) in quanta. STATUS_TOO_FINE beyond 36 decimal places. */
 enum status number_take_odds(struct json *json, int64_t *ret_quanta) MUST_USE;
 

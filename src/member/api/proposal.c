@@ -155,7 +155,7 @@ static const struct {
     [CHANGE_RAISE_FOR] = {BIT(FIELD_RAISE_FOR), 0},
 };
 
-static enum status check_fields(enum change change, uint32_t present, struct refusal *ret_refusal) {
+static enum status check_fields(enum change change, uint64_t present, struct refusal *ret_refusal) {
     uint32_t allowed = by_change[change].needed | by_change[change].allowed | BIT(FIELD_CHANGE) | BIT(FIELD_EPOCH);
     for (unsigned i = 0; i < FIELDS; i++) {
         bool is_there = (present & BIT(i)) != 0;
@@ -233,7 +233,7 @@ static enum status check_valid(const struct reconfigure *change, struct refusal 
 enum status proposal_take(struct json *json, const struct roster *roster, struct reconfigure *ret_change,
                           struct refusal *ret_refusal) {
     struct form form = {.change = {.epoch = roster->epoch}};
-    uint32_t present;
+    uint64_t present;
     TRY(json_take_object(json, fields, FIELDS, &form, &present, ret_refusal));
     if (json_end(json) != STATUS_OK) return refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
     TRY(check_fields(form.change.change, present, ret_refusal));

@@ -8,7 +8,7 @@
 /* Appends the time of the round that has `observed_us` to the series' name, which is at the start of `subject`. */
 enum status round_form_name(const struct series_terms *series, uint64_t observed_us, char subject[SUBJECT_BYTES_MAX],
                             struct slice *text, struct refusal *ret_refusal) MUST_USE;
-/* Makes a vote or a reading (wire/juries/round.h) of a draft that names a subject of this topic, in `draft->subject`. A vote is
+/* Makes a vote, a reading or a report (wire/juries/round.h) of a draft that names a subject of this topic, in `draft->subject`. A vote is
  * still in the open. A reading without a time gets `wall_us`. */
 enum status round_form_settle(struct draft *draft, const struct topic_terms *terms, uint64_t wall_us,
                               struct refusal *ret_refusal) MUST_USE;

@@ -1,6 +1,7 @@
 /* Votes and readings from clients (api/round.h). */
 #include "api/round.h"
 
+#include "api/topic.h"
 #include "wire/juries/round.h"
 
 enum status round_form_name(const struct series_terms *series, uint64_t observed_us, char subject[SUBJECT_BYTES_MAX],
@@ -62,9 +63,8 @@ static enum status round_form_vote(struct draft *draft, const struct topic_terms
     struct item_tell *tell = &draft->item.tell;
     if (draft->encoded.bytes == 0) {
         if (!draft->has_vote) return round_form_refuse_vote(terms, ret_refusal);
-        int64_t vote = draft->vote.data == NULL ? BALLOT_ABSTAINS : 0;
-        while (vote >= 0 && vote < terms->hypotheses_count && !slice_equal(terms->hypotheses[vote], draft->vote))
-            vote++;
+        const int64_t vote =
+            draft->vote.data == NULL ? BALLOT_ABSTAINS : (int64_t)topic_hypothesis_index(terms, draft->vote);
         tell->loglik[0] = vote;
         if (vote >= 0 && tell->odds == 0 && topic_has_checkers(terms)) tell->odds = 1;
     }
@@ -78,15 +78,55 @@ static enum status round_form_vote(struct draft *draft, const struct topic_terms
     return STATUS_OK;
 }
 
+static enum status round_form_order(struct draft *draft, const struct topic_terms *terms,
+                                    struct refusal *ret_refusal) {
+    struct item_tell *tell = &draft->item.tell;
+    int64_t given[TRACK_HYPOTHESES_MAX];
+    uint32_t named = 0;
+    if (draft->names_count == 0)
+        return refusal_say(
+            ret_refusal, STATUS_WANTS_HYPOTHESES,
+            "a topic of questions takes loglik with the name of each hypothesis, so that no order can flip it: --loglik %.*s=-3.2,%.*s=0, or a JSON object",
+            REFUSAL_QUOTE(terms->hypotheses[0]), REFUSAL_QUOTE(terms->hypotheses[1]));
+    memcpy(given, tell->loglik, draft->names_count * sizeof *given);
+    for (uint32_t i = 0; i < draft->names_count; i++) {
+        const uint32_t j = topic_hypothesis_index(terms, draft->names[i]);
+        if (j == terms->hypotheses_count)
+            return topic_refuse_hypothesis(terms, "loglik", draft->names[i], ret_refusal);
+        if (named >> j & 1)
+            return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "loglik: \"%.*s\" is named twice",
+                               REFUSAL_QUOTE(draft->names[i]));
+        named |= 1u << j;
+        tell->loglik[j] = given[i];
+    }
+    if (draft->names_count == terms->hypotheses_count) return STATUS_OK;
+    return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES,
+                       "loglik: \"%.*s\" is missing, and each hypothesis needs one",
+                       REFUSAL_QUOTE(terms->hypotheses[__builtin_ctz(~named)]));
+}
+
+/* An encoded report has the order of the topic's hypotheses already. */
+static enum status round_form_report(struct draft *draft, const struct topic_terms *terms,
+                                     struct refusal *ret_refusal) {
+    struct item_tell *tell = &draft->item.tell;
+    if (draft->encoded.bytes == 0) TRY(round_form_order(draft, terms, ret_refusal));
+    if (tell->is_value || tell->loglik_count != terms->hypotheses_count)
+        return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES,
+                           "loglik: expected one number for each of the topic's hypotheses");
+    tell->observation = slice_of_text(ROUND_REPORT);
+    return STATUS_OK;
+}
+
 enum status round_form_settle(struct draft *draft, const struct topic_terms *terms, uint64_t wall_us,
                               struct refusal *ret_refusal) {
     if (draft->item.kind != ITEM_TELL)
         return refusal_say(ret_refusal, STATUS_NOT_ALLOWED, "what is said in a %s can't be retracted",
-                           topic_kind_name(terms->mode));
+                           topic_kind_noun(terms->mode));
     if (draft->encoded.bytes == 0 && draft->has_observation)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "observation: leave it out, since a member has one say in each round of a %s",
-                           topic_kind_name(terms->mode));
+                           topic_kind_noun(terms->mode));
+    if (topic_is_tracked(terms)) return round_form_report(draft, terms, ret_refusal);
     return topic_is_jury(terms) ? round_form_vote(draft, terms, ret_refusal)
                                 : round_form_reading(draft, &terms->series, wall_us, ret_refusal);
 }

@@ -26,7 +26,7 @@ static void round_put_heard(struct text *text, const struct roster *roster, cons
         if (belief->about.is_number) {
             text_put_text(text, ", \"value\": ");
             purpose_put_value(text, &belief->about, round->values[m]);
-        } else {
+        } else if (!record_belief_is_tracked(belief)) {
             round_put_vote(text, belief, round->values[m]);
             text_format(text, ", \"hidden\": %s", member_set_has(&round->hidden, m) ? "true" : "false");
         }

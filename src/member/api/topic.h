@@ -24,6 +24,14 @@ enum status topic_form_take_terms(struct json *json, uint8_t scratch[JURY_STRENG
 /* A sentence for a status that a topic's name or a proposal got from the machine. Returns `status`. */
 enum status topic_explain(struct slice name, enum status status, struct refusal *ret_refusal);
 
+/* The kind, as it follows "a" in a sentence. */
+const char *topic_kind_noun(enum question_mode mode);
+/* The count of the hypotheses if none has this name. */
+uint32_t topic_hypothesis_index(const struct topic_terms *terms, struct slice name);
+/* Says that the field names no hypothesis, and which there are. Returns STATUS_UNKNOWN_HYPOTHESIS. */
+enum status topic_refuse_hypothesis(const struct topic_terms *terms, const char *field, struct slice name,
+                                    struct refusal *ret_refusal);
+
 /* The first bytes of the SHA-256 of a proposal's encoding. */
 struct question_id topic_proposal_id(const struct item *item);
 
@@ -37,11 +45,14 @@ typedef void topic_motion_visit(void *context, const struct topic_motion *motion
 /* In the order of their ids. */
 void topic_motions_each(const struct machine *machine, topic_motion_visit *visit, void *context);
 
-/* As terms_warning, for any kind. */
-bool topic_warning(const struct machine *machine, const struct topic_terms *terms, struct refusal *ret_warning);
+/* As terms_warning, for any kind. The terms may be the topic's own, or proposed for it. */
+bool topic_warning(const struct machine *machine, struct slice name, const struct topic_terms *terms,
+                   struct refusal *ret_warning);
 
 /* , "witnesses_wanted" and "withstands", of a list that has witnesses. */
 void topic_render_witnesses(struct text *text, const struct machine_topic *topic);
+/* , "checker" and the other terms that only a topic of questions has. */
+void topic_render_track(struct text *text, const struct track_terms *track);
 void topic_render(struct text *text, const struct machine *machine, const struct machine_topic *topic);
 /* An array of the distinct proposals that wait on these topics, each with its voters. */
 void topic_render_proposals(struct text *text, const struct machine *machine, const struct token_topics *topics);

@@ -12,6 +12,7 @@
 #include "belief/juries/series.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
+#include "wire/field.h"
 
 struct topic_strength {
     struct slice name;
@@ -134,11 +135,12 @@ static enum status topic_take_marking(struct json *json, void *form) {
 }
 
 static enum status topic_take_kind(struct json *json, void *form) {
+    static const enum question_mode modes[] = {MODE_PANEL, MODE_POOL, MODE_NUMBER, MODE_TRACKED};
     struct slice text;
     TRY(json_take_string(json, &text));
-    for (enum question_mode mode = MODE_PANEL; mode <= MODE_NUMBER; mode++) {
-        topic_form_topic(form)->mode = mode;
-        if (slice_equal(text, slice_of_text(topic_kind_name(mode)))) return STATUS_OK;
+    for (size_t i = 0; i < sizeof modes / sizeof *modes; i++) {
+        topic_form_topic(form)->mode = modes[i];
+        if (slice_equal(text, slice_of_text(topic_kind_name(modes[i])))) return STATUS_OK;
     }
     return STATUS_BAD_VALUE;
 }
@@ -172,6 +174,30 @@ static enum status topic_take_checkers(struct json *json, void *form) {
     return check_form_take_checkers(json, &((struct topic_form *)form)->checkers);
 }
 
+static enum status topic_take_checker(struct json *json, void *form) {
+    struct slice *checker = &topic_form_topic(form)->track.checker;
+    TRY(json_take_string(json, checker));
+    return field_name_valid(*checker) ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status topic_take_check_one_in(struct json *json, void *form) {
+    uint32_t *one_in = &topic_form_topic(form)->track.check_one_in;
+    TRY(topic_take_count(json, 0, TRACK_CHECK_ONE_IN_MAX, one_in));
+    return *one_in > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status topic_take_answer_within(struct json *json, void *form) {
+    uint64_t *within_us = &topic_form_topic(form)->track.answer_within_us;
+    TRY(form_take_seconds(json, TRACK_ANSWER_WITHIN_MIN_US, within_us));
+    return *within_us <= TRACK_ANSWER_WITHIN_MAX_US ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status topic_take_waiting_max(struct json *json, void *form) {
+    uint32_t *most = &topic_form_topic(form)->track.waiting_max;
+    TRY(topic_take_count(json, 0, TRACK_WAITING_MAX, most));
+    return *most > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
 static enum status topic_take_strengths(struct json *json, void *form) {
     uint32_t *count = &topic_form_topic(form)->jury.strengths_count;
     if (json_peek(json) != '{') return STATUS_BAD_TYPE;
@@ -200,7 +226,7 @@ static enum status topic_take_by_answer(struct json *json, void *context) {
                                                {"right", topic_take_right, true, NULL}};
     struct topic_records *records = context;
     struct refusal refusal;
-    uint32_t present;
+    uint64_t present;
     if (json_peek(json) != '{') return STATUS_BAD_TYPE;
     TRY(json_take_mark(json, '{'));
     while (json_peek(json) != '}') {
@@ -221,7 +247,7 @@ static enum status topic_take_measured_accuracy(struct json *json, void *form) {
     struct topic_records *records = &((struct topic_form *)form)->records;
     struct measured_accuracy *record = &topic_form_terms(form)->accuracy;
     struct refusal refusal;
-    uint32_t present;
+    uint64_t present;
     TRY(json_take_object(json, fields, sizeof fields / sizeof *fields, records, &present, &refusal));
     *record = records->all;
     return record->right <= record->verdicts ? STATUS_OK : STATUS_BAD_VALUE;
@@ -280,6 +306,7 @@ enum {
     TOPIC_HAS_WITNESSES = 2048,
     TOPIC_HAS_LIST_TERMS = TOPIC_HAS_WITNESSES | 4096 | 8192,
     TOPIC_HAS_MIN_SUPPORT = 16384,
+    TOPIC_HAS_CHECKER = 32768,
 };
 
 /* The kinds that have a term, whether a track record is void once the term is set, and whether the term has a say in how
@@ -288,7 +315,10 @@ enum {
     TOPIC_OF_JURY = 1 << MODE_PANEL,
     TOPIC_OF_LIST = 1 << MODE_POOL,
     TOPIC_OF_SERIES = 1 << MODE_NUMBER,
-    TOPIC_OF_ALL = 7,
+    TOPIC_OF_QUESTIONS = 1 << MODE_TRACKED,
+    TOPIC_OF_COUNTS = TOPIC_OF_JURY | TOPIC_OF_LIST | TOPIC_OF_SERIES,
+    TOPIC_OF_ALL = TOPIC_OF_COUNTS | TOPIC_OF_QUESTIONS,
+    TOPIC_OF_CASES = TOPIC_OF_JURY | TOPIC_OF_QUESTIONS,
     TOPIC_DECIDES = 8,
     TOPIC_ARITHMETIC = TOPIC_DECIDES | 16,
     TOPIC_OF_ODDS = TOPIC_OF_JURY | TOPIC_OF_LIST | TOPIC_ARITHMETIC,
@@ -304,8 +334,8 @@ enum {
     X("prior", topic_take_prior, TOPIC_OF_ODDS, TOPIC_AT(terms.prior),                                               \
       "expected a list of probabilities above 0 that add up to 1")                                                   \
     X("prior_quanta", topic_take_prior_quanta, TOPIC_OF_ODDS, TOPIC_AT(terms.prior), NULL)                           \
-    X("kind", topic_take_kind, TOPIC_OF_ALL, 0, 0, "expected list, jury or series")                                  \
-    X("hypotheses", topic_take_hypotheses, TOPIC_OF_JURY | TOPIC_OF_LIST, TOPIC_AT(hypotheses),                      \
+    X("kind", topic_take_kind, TOPIC_OF_ALL, 0, 0, "expected list, jury, series or question")                        \
+    X("hypotheses", topic_take_hypotheses, TOPIC_OF_CASES | TOPIC_OF_LIST, TOPIC_AT(hypotheses),                     \
       "expected 2 to 64 texts of up to 128 bytes, none of which is blank")                                           \
     X("strengths", topic_take_strengths, TOPIC_OF_JURY | TOPIC_DECIDES, 0, 0,                                        \
       "expected an object with nats from 0 to 50 for members' names")                                                \
@@ -319,27 +349,34 @@ enum {
     X("covers", topic_take_covers, TOPIC_OF_LIST, TOPIC_AT(list.is_exact), "expected true or false")                 \
     X("objections", topic_take_objections, TOPIC_OF_LIST, TOPIC_AT(list.more_objections),                            \
       "expected a whole number from 0 to 1000000")                                                                   \
-    X("min_support", topic_take_min_support, TOPIC_OF_ALL | TOPIC_ARITHMETIC, TOPIC_AT(terms.min_support),           \
+    X("min_support", topic_take_min_support, TOPIC_OF_COUNTS | TOPIC_ARITHMETIC, TOPIC_AT(terms.min_support),        \
       "expected a whole number from 0 to 256")                                                                       \
+    X("checker", topic_take_checker, TOPIC_OF_QUESTIONS, TOPIC_AT(track.checker), "expected a member's name")        \
+    X("check_one_in", topic_take_check_one_in, TOPIC_OF_QUESTIONS, TOPIC_AT(track.check_one_in),                     \
+      "expected a whole number from 1 to 1000000")                                                                   \
+    X("answer_within", topic_take_answer_within, TOPIC_OF_QUESTIONS, TOPIC_AT(track.answer_within_us),               \
+      "expected seconds, from 1 to ten years")                                                                       \
+    X("waiting_max", topic_take_waiting_max, TOPIC_OF_QUESTIONS, TOPIC_AT(track.waiting_max),                        \
+      "expected a whole number from 1 to 100000000")                                                                 \
     X("cap", topic_take_cap, TOPIC_OF_ODDS, TOPIC_AT(terms.cap), "expected nats above 0, up to 50000")               \
     X("decide_at", topic_take_decide_at, TOPIC_OF_ODDS, TOPIC_AT(terms.decide_at),                                   \
       "expected nats above 0, up to 50000")                                                                          \
     X("rho", topic_take_rho, TOPIC_OF_ODDS, TOPIC_AT(terms.rho_thousandths),                                         \
       "expected a number from 0 to 1, with at most 3 decimals")                                                      \
-    X("min_margin", topic_take_min_margin, TOPIC_OF_ALL | TOPIC_ARITHMETIC, TOPIC_AT(terms.min_margin),              \
+    X("min_margin", topic_take_min_margin, TOPIC_OF_COUNTS | TOPIC_ARITHMETIC, TOPIC_AT(terms.min_margin),           \
       "expected a whole number from 0 to 256")                                                                       \
-    X("min_contributors", topic_take_min_contributors, TOPIC_OF_ALL | TOPIC_DECIDES,                                 \
+    X("min_contributors", topic_take_min_contributors, TOPIC_OF_COUNTS | TOPIC_DECIDES,                              \
       TOPIC_AT(terms.min_contributors), "expected a whole number from 0 to 256")                                     \
     X("lifetime", topic_take_lifetime, TOPIC_OF_ALL, TOPIC_AT(lifetime_us),                                          \
       "expected seconds above 0, with at most 6 decimals")                                                           \
     X("marking", topic_take_marking, TOPIC_OF_ALL, TOPIC_AT(marking), "expected green, amber, amber+strict or red")  \
-    X("window", topic_take_window, TOPIC_OF_JURY | TOPIC_OF_SERIES, TOPIC_AT(terms.window_us),                       \
+    X("window", topic_take_window, TOPIC_OF_CASES | TOPIC_OF_SERIES, TOPIC_AT(terms.window_us),                      \
       "expected seconds above 0, with at most 6 decimals")                                                           \
     X("secret", topic_take_secret, TOPIC_OF_JURY, TOPIC_AT(jury.is_secret), "expected true or false")                \
-    X("one_in", topic_take_one_in, TOPIC_OF_JURY, TOPIC_AT(terms.one_in),                                            \
+    X("one_in", topic_take_one_in, TOPIC_OF_CASES, TOPIC_AT(terms.one_in),                                           \
       "expected a whole number from 2 to 1000000")                                                                   \
     X("by_class", topic_take_by_class, TOPIC_OF_JURY, TOPIC_AT(terms.is_by_class), "expected true or false")         \
-    X("deadline", topic_take_deadline, TOPIC_OF_JURY, TOPIC_AT(jury.deadline_us),                                    \
+    X("deadline", topic_take_deadline, TOPIC_OF_CASES, TOPIC_AT(jury.deadline_us),                                   \
       "expected seconds with at most 6 decimals, or 0 for none")                                                     \
     X("early", topic_take_early, TOPIC_OF_JURY, TOPIC_AT(jury.is_early), "expected true or false")                   \
     X("checkers", topic_take_checkers, TOPIC_OF_JURY, 0, 0,                                                          \
@@ -362,6 +399,27 @@ static const struct {
 } topic_places[] = {TOPIC_TABLE(TOPIC_PLACE)};
 
 enum { TOPIC_FIELDS_COUNT = sizeof topic_fields / sizeof *topic_fields };
+
+const char *topic_kind_noun(enum question_mode mode) {
+    return mode == MODE_TRACKED ? "topic of questions" : topic_kind_name(mode);
+}
+
+uint32_t topic_hypothesis_index(const struct topic_terms *terms, struct slice name) {
+    uint32_t j = 0;
+    while (j < terms->hypotheses_count && !slice_equal(terms->hypotheses[j], name)) j++;
+    return j;
+}
+
+enum status topic_refuse_hypothesis(const struct topic_terms *terms, const char *field, struct slice name,
+                                    struct refusal *ret_refusal) {
+    struct text names = {0};
+    for (uint32_t j = 0; j < terms->hypotheses_count; j++)
+        text_format(&names, "%s%.*s", j > 0 ? ", " : "", REFUSAL_QUOTE(terms->hypotheses[j]));
+    (void)refusal_say(ret_refusal, STATUS_UNKNOWN_HYPOTHESIS, "%s: \"%.*s\" is none of the topic's hypotheses: %.*s",
+                      field, REFUSAL_QUOTE(name), (int)names.bytes, names.data);
+    text_free(&names);
+    return STATUS_UNKNOWN_HYPOTHESIS;
+}
 
 struct question_id topic_proposal_id(const struct item *item) {
     uint8_t bytes[ITEM_BYTES_MAX];
@@ -426,8 +484,7 @@ static enum status topic_set_answers(const struct topic_records *records, uint32
     uint32_t verdicts = 0, right = 0, named = 0;
     memset(terms->jury.answers, 0, sizeof terms->jury.answers);
     for (const struct topic_answer *one = records->answers; one < records->answers + records->count; one++) {
-        uint32_t j = 0, count = terms->hypotheses_count;
-        while (j < count && !slice_equal(terms->hypotheses[j], one->hypothesis)) j++;
+        const uint32_t j = topic_hypothesis_index(terms, one->hypothesis), count = terms->hypotheses_count;
         if (j == count || j >= JURY_HYPOTHESES_MAX || named >> j & 1 || one->record.right > one->record.verdicts)
             return refusal_say(
                 ret_refusal, STATUS_BAD_VALUE,
@@ -457,13 +514,13 @@ static enum status topic_set_tolerance(struct slice text, struct topic_terms *te
 
 /* A track record is of the terms that it was counted under, so it goes when one of those is set. And whoever sets a list's
  * arithmetic without naming its witnesses gets what that arithmetic takes, as before lists had witnesses. */
-static enum status topic_overlay(const struct topic_form *form, uint32_t present, struct topic_terms *terms,
+static enum status topic_overlay(const struct topic_form *form, uint64_t present, struct topic_terms *terms,
                                  struct refusal *ret_refusal) {
     for (uint32_t i = 0; i < TOPIC_FIELDS_COUNT; i++) {
         if (!(present >> i & 1)) continue;
         if (!(topic_places[i].kinds >> terms->mode & 1))
             return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: a %s has no such term", topic_fields[i].name,
-                               topic_kind_name(terms->mode));
+                               topic_kind_noun(terms->mode));
         if (topic_places[i].kinds & TOPIC_DECIDES && !(present & TOPIC_HAS_ACCURACY))
             terms->terms.accuracy = (struct measured_accuracy){0};
         if ((topic_places[i].kinds & TOPIC_ARITHMETIC) == TOPIC_ARITHMETIC && !(present & TOPIC_HAS_WITNESSES))
@@ -476,7 +533,7 @@ static enum status topic_overlay(const struct topic_form *form, uint32_t present
 }
 
 /* A calibrated jury goes by its ballots' odds alone, so it sheds a plain one's defaults. */
-static enum status topic_set_odds(uint32_t present, uint32_t rules, struct topic_terms *topic,
+static enum status topic_set_odds(uint64_t present, uint32_t rules, struct topic_terms *topic,
                                   struct refusal *ret_refusal) {
     struct terms *terms = &topic->terms;
     const char *timing = topic->jury.is_early ? "early" : "deadline";
@@ -495,7 +552,7 @@ static enum status topic_set_odds(uint32_t present, uint32_t rules, struct topic
                            "one_in: a calibrated jury needs rules %d, to which the members can vote to move",
                            RULES_CALIBRATED);
     for (uint32_t i = 0; i < TOPIC_FIELDS_COUNT; i++)
-        if (present >> i & 1 && (topic_places[i].kinds & TOPIC_DECIDES || 1u << i == TOPIC_HAS_ACCURACY))
+        if (present >> i & 1 && (topic_places[i].kinds & TOPIC_DECIDES || UINT64_C(1) << i == TOPIC_HAS_ACCURACY))
             return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                                "%s: a calibrated jury has no such term, since its ballots' odds decide",
                                topic_fields[i].name);
@@ -510,7 +567,35 @@ static enum status topic_set_odds(uint32_t present, uint32_t rules, struct topic
     return STATUS_OK;
 }
 
-static enum status topic_check_terms(const struct topic_form *form, uint32_t present, const struct topic_terms *terms,
+/* A checker who has left the group does not keep the other terms from being changed. */
+static enum status topic_check_questions(uint64_t present, const struct roster *roster,
+                                         const struct topic_terms *terms, struct refusal *ret_refusal) {
+    if (roster->rules < RULES_TRACKS)
+        return refusal_say(ret_refusal, STATUS_OLDER_RULES,
+                           "kind: a topic of questions needs rules %d, to which the members can vote to move",
+                           RULES_TRACKS);
+    if (terms->hypotheses_count == 0)
+        return refusal_say(ret_refusal, STATUS_MISSING,
+                           "hypotheses: a topic of questions needs the answers that they can have");
+    if (terms->hypotheses_count > TRACK_HYPOTHESES_MAX)
+        return refusal_say(ret_refusal, STATUS_TOO_MANY, "hypotheses: a topic of questions has at most %d",
+                           TRACK_HYPOTHESES_MAX);
+    if (topic_hypothesis_index(terms, slice_of_text("?")) < terms->hypotheses_count)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "hypotheses: \"?\" is what a checker answers who does not know");
+    if (terms->track.checker.bytes == 0)
+        return refusal_say(ret_refusal, STATUS_MISSING,
+                           "checker: a topic of questions needs a member that tells the group the truth afterwards");
+    if (present & TOPIC_HAS_CHECKER && roster->members > 0 && !roster_has_name(roster, terms->track.checker))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "checker: no member is called \"%.*s\"",
+                           REFUSAL_QUOTE(terms->track.checker));
+    if (terms->jury.deadline_us == 0)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "deadline: a topic of questions always has one, so expected seconds above 0");
+    return STATUS_OK;
+}
+
+static enum status topic_check_terms(const struct topic_form *form, uint64_t present, const struct topic_terms *terms,
                                      struct refusal *ret_refusal) {
     if ((present & TOPIC_HAS_PRIORS) == TOPIC_HAS_PRIORS)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either prior or prior_quanta, not both");
@@ -526,7 +611,7 @@ static enum status topic_check_terms(const struct topic_form *form, uint32_t pre
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, "hypotheses or prior");
 }
 
-static enum status topic_check_list_terms(uint32_t present, const struct list_terms *list,
+static enum status topic_check_list_terms(uint64_t present, const struct list_terms *list,
                                           const struct roster *roster, struct refusal *ret_refusal) {
     uint32_t heads = roster_heads(roster);
     if (present & TOPIC_HAS_LIST_TERMS && roster->rules < RULES_WITNESSES)
@@ -553,7 +638,7 @@ static void topic_begin_terms(enum question_mode mode, const struct roster *rost
 }
 
 /* `topic` comes in as what holds now. */
-static enum status topic_set_terms(struct topic_form *form, uint32_t present, const struct roster *roster,
+static enum status topic_set_terms(struct topic_form *form, uint64_t present, const struct roster *roster,
                                    uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct item_topic *topic,
                                    struct refusal *ret_refusal) {
     struct topic_terms *terms = &topic->terms;
@@ -569,7 +654,8 @@ static enum status topic_set_terms(struct topic_form *form, uint32_t present, co
     const bool is_new = topic->is_end;
     topic->is_end = false;
     TRY(topic_overlay(form, present, terms, ret_refusal));
-    TRY(topic_set_odds(present, roster->rules, terms, ret_refusal));
+    TRY(topic_is_tracked(terms) ? topic_check_questions(present, roster, terms, ret_refusal)
+                                : topic_set_odds(present, roster->rules, terms, ret_refusal));
     TRY(check_form_set_checkers(&form->checkers, roster, is_new, scratch, terms, ret_refusal));
     TRY(topic_check_list_terms(present, &terms->list, roster, ret_refusal));
     if (present & TOPIC_HAS_STRENGTHS) TRY(topic_set_strengths(form, roster, scratch, &terms->jury, ret_refusal));
@@ -583,7 +669,7 @@ enum status topic_form_take(struct json *json, const struct machine *machine, st
                             struct refusal *ret_refusal) {
     struct topic_form form = {.prior_count = 0};
     struct machine_topic now = {.subjects = 0};
-    uint32_t present;
+    uint64_t present;
     enum status found = machine_find_topic(machine, name, &now);
     *ret_item = (struct item){.kind = ITEM_TOPIC, .topic = {name, found != STATUS_OK, now.record.terms}};
     TRY(json_take_object(json, topic_fields, TOPIC_FIELDS_COUNT, &form, &present, ret_refusal));
@@ -604,7 +690,7 @@ enum status topic_form_take_terms(struct json *json, uint8_t scratch[JURY_STRENG
     const struct roster nobody = {.rules = RULES_NEWEST};
     struct topic_form form = {.prior_count = 0};
     struct item_topic topic = {.is_end = true};
-    uint32_t present;
+    uint64_t present;
     TRY(json_take_object(json, topic_fields, TOPIC_FIELDS_COUNT, &form, &present, ret_refusal));
     if (json_end(json) != STATUS_OK) return refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
     TRY(topic_set_terms(&form, present, &nobody, scratch, &topic, ret_refusal));
@@ -626,8 +712,9 @@ enum status topic_explain(struct slice name, enum status status, struct refusal 
     case STATUS_TOO_MANY:
         return refusal_say(ret_refusal, status, "a group has at most %d topics: end one", TOPICS_MAX);
     case STATUS_WRONG_HYPOTHESES:
-        return refusal_say(ret_refusal, status,
-                           "a topic keeps its hypotheses, since its reports stay: propose a new topic");
+        return refusal_say(
+            ret_refusal, status,
+            "a topic keeps its hypotheses, since its reports stay: propose a new topic, or end this one and propose it anew");
     case STATUS_CONFLICT:
         return refusal_say(
             ret_refusal, status,

@@ -13,6 +13,7 @@
 #include "base/decimal.h"
 #include "belief/huber.h"
 #include "belief/juries/jury.h"
+#include "machine/questions/tracks.h"
 #include "publish/terms.h"
 
 /* Whether all members at full weight would decide for some hypothesis by voting for it. */
@@ -48,8 +49,29 @@ static bool topic_lacks_members(const struct topic_terms *terms, uint32_t heads,
     return true;
 }
 
-bool topic_warning(const struct machine *machine, const struct topic_terms *terms, struct refusal *ret_warning) {
+static bool topic_warns_of_track(const struct machine *machine, struct slice name, const struct topic_terms *terms,
+                                 struct refusal *ret_warning) {
+    struct machine_topic now;
+    if (!roster_has_name(render_roster(machine), terms->track.checker))
+        (void)refusal_say(ret_warning, STATUS_BAD_VALUE,
+                          "the checker %.*s is no member, so nobody can answer; propose another checker",
+                          REFUSAL_QUOTE(terms->track.checker));
+    else if (machine_find_topic(machine, name, &now) == STATUS_OK && topic_is_tracked(&now.record.terms) &&
+             !tracks_go_on(&now.record.terms, terms))
+        (void)refusal_say(
+            ret_warning, STATUS_BAD_VALUE,
+            "another checker or error rate begins a new record: the %" PRIu64
+            " answers so far no longer count, waiting questions are dropped, and verdicts stop until new answers have earned them",
+            machine_track(machine, name)->answers);
+    else
+        return false;
+    return true;
+}
+
+bool topic_warning(const struct machine *machine, struct slice name, const struct topic_terms *terms,
+                   struct refusal *ret_warning) {
     uint32_t heads = machine_heads(machine);
+    if (topic_is_tracked(terms)) return topic_warns_of_track(machine, name, terms, ret_warning);
     if (topic_is_calibrated(terms)) return false;
     if (terms->list.witnesses != WITNESSES_BY_TERMS) return topic_lacks_members(terms, heads, ret_warning);
     if (!topic_is_jury(terms))
@@ -109,7 +131,16 @@ static void topic_render_list(struct text *text, const struct list_terms *list) 
                 list_terms_objections(list));
 }
 
-static void topic_render_terms(struct text *text, const struct machine *machine, const struct topic_terms *terms) {
+void topic_render_track(struct text *text, const struct track_terms *track) {
+    text_put_text(text, ", \"checker\": ");
+    text_put_string(text, track->checker);
+    terms_render_amount(text, "check_one_in", track->check_one_in, 0);
+    terms_render_amount(text, "answer_within", (int64_t)track->answer_within_us, 6);
+    terms_render_amount(text, "waiting_max", track->waiting_max, 0);
+}
+
+static void topic_render_terms(struct text *text, const struct machine *machine, struct slice name,
+                               const struct topic_terms *terms) {
     uint8_t seconds[ABOUT_VALUE_BYTES_MAX];
     struct writer writer = writer_of(seconds, sizeof seconds);
     struct refusal warning;
@@ -130,11 +161,12 @@ static void topic_render_terms(struct text *text, const struct machine *machine,
     check_render_checkers(text, &terms->jury.checkers);
     if (jury_has_answers(terms)) topic_render_answers(text, terms);
     if (topic_is_series(terms)) topic_render_series(text, terms);
+    if (topic_is_tracked(terms)) topic_render_track(text, &terms->track);
     text_put_text(text, ", \"terms\": ");
     struct terms shown = terms->terms;
-    if (topic_is_calibrated(terms)) shown.deadline_us = terms->jury.deadline_us;
+    if (topic_has_cases(terms)) shown.deadline_us = terms->jury.deadline_us;
     terms_render(text, &shown, terms->hypotheses_count, &terms->series.measure);
-    if (!topic_warning(machine, terms, &warning)) return;
+    if (!topic_warning(machine, name, terms, &warning)) return;
     text_put_text(text, ", \"warning\": ");
     text_put_string(text, slice_of_text(warning.detail));
 }
@@ -147,7 +179,7 @@ void topic_render_witnesses(struct text *text, const struct machine_topic *topic
 void topic_render(struct text *text, const struct machine *machine, const struct machine_topic *topic) {
     text_put_text(text, "{\"topic\": ");
     text_put_string(text, topic->record.name);
-    topic_render_terms(text, machine, &topic->record.terms);
+    topic_render_terms(text, machine, topic->record.name, &topic->record.terms);
     if (topic->record.witnesses > 0) topic_render_witnesses(text, topic);
     text_format(text,
                 ", \"height\": %" PRIu64 ", \"subjects\": %" PRIu64 ", \"listed\": %" PRIu64
@@ -203,7 +235,7 @@ static void topic_render_proposal(void *context, const struct topic_motion *moti
     text_put_text(text, ", \"topic\": ");
     text_put_string(text, motion->topic.name);
     text_format(text, ", \"end\": %s", motion->topic.is_end ? "true" : "false");
-    if (!motion->topic.is_end) topic_render_terms(text, motions->machine, &motion->topic.terms);
+    if (!motion->topic.is_end) topic_render_terms(text, motions->machine, motion->topic.name, &motion->topic.terms);
     for (uint32_t m = first; m < roster->members; m = member_set_next(&motion->voters, m + 1)) {
         text_put_text(text, m > first ? ", " : ", \"votes\": [");
         render_name(text, roster, m);

@@ -31,6 +31,7 @@ static void carry_queue(struct submission *s, const struct replica_event *event)
     uint64_t *seqs[] = {&s->first_seq, &s->seq, &s->old_first.seq, &s->old_last.seq};
     for (size_t i = 0; i < sizeof seqs / sizeof seqs[0]; i++)
         if (*seqs[i] >= event->seq) *seqs[i] += event->to_seq - event->seq;
+    truths_on_event(s->truths, event);
 }
 
 static void carry_left_out(struct submission *s, const struct replica_event *event) {
@@ -49,6 +50,7 @@ static void carry_item(struct submission *s, const struct replica_event *event) 
     /* The queue is sifted before the lane's restart is announced. */
     if (!s->is_adrift) carry_cast_off(s);
     if (place_is_behind(s->old_first, from) || place_is_behind(from, s->old_last)) return;
+    truths_on_event(s->truths, event);
     if (!is_kept) carry_left_out(s, event);
     if (!place_is_behind(from, s->old_first)) {
         s->first_seq = event->to_seq;

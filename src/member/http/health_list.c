@@ -7,6 +7,7 @@
 #include "diagnosis/health_checks.h"
 #include "diagnosis/health_dissent.h"
 #include "diagnosis/health_group.h"
+#include "diagnosis/health_tracks.h"
 #include "health/member_health.h"
 #include "http/server/resource.h"
 #include "http/server/state.h"
@@ -25,6 +26,7 @@ static json_t *health_list_make(struct http *http, const struct situation *situa
     if (has_record) host_records_judge(http, hosts, of_hosts);
     health_group_add(status, hosts, http->self, troubles);
     health_dissent_add(http_machine(http), http->self, troubles);
+    health_tracks_add(http_machine(http), http->self, troubles);
     health_checks_add(http_machine(http), &http->desk.notes, http_now(http).wall_us, troubles);
     MUST(json_array_extend(troubles, of_hosts));
     if (has_record) sources_judge(http, troubles);
@@ -82,6 +84,7 @@ void health_list_put_metrics(struct text *text, struct http *http, const struct 
         "A jury's cases. The sealed include the decided, and the pending the stalled. The inquorate were sealed or lapsed without a quorum.");
     for (size_t i = 0; i < json_array_size(juries); i++) health_list_put_cases(text, json_array_get(juries, i));
     health_checks_put_metrics(text, http_machine(http));
+    health_tracks_put_metrics(text, http_machine(http));
     health_dissent_put_metrics(text, http_machine(http), http->self);
     json_decref(seen);
     json_decref(status);

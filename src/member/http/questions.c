@@ -95,10 +95,10 @@ static void questions_put_in_topics(struct questions_found *found, struct slice 
     for (; machine_topic_next(machine, topic.record.name, &topic); found->searches++) {
         struct question_id id;
         uint64_t at;
-        struct slice text = topic_is_calibrated(&topic.record.terms) ? found->line : subject;
+        struct slice text = topic_has_cases(&topic.record.terms) ? found->line : subject;
         if (text.bytes > SUBJECT_BYTES_MAX) continue;
         MUST(machine_subject_id(machine, &(struct item_subject){topic.record.name, text}, &id));
-        if (topic_is_jury(&topic.record.terms) ||
+        if (topic_is_jury(&topic.record.terms) || topic_is_tracked(&topic.record.terms) ||
             (machine_find_question(machine, &id, &at) == STATUS_OK && machine_is_subject(at)))
             questions_put_found(found, &id);
     }

@@ -110,6 +110,13 @@ const struct route routes[] = {
         .arguments = {{"after", &dockets_after, NULL}, {"since", &dockets_since, NULL}, {"limit", &argument_limit, "100"}}},
     {"GET", "/v1/juries", ROLE_READ, .scope = SCOPE_SIFTED, .handle = dockets_handle_juries},
 
+    /* A topic's track record. */
+    {"POST", "/v1/topics/{topic}/answers", ROLE_WRITE, .scope = SCOPE_TOPIC, .handle = truths_handle, .keys = {key_topic}, .has_body = true,
+        .worst_disk = HTTP_DISK_LOW, .arguments = {ROUTE_ACK("committed")}},
+    {"GET", "/v1/topics/{topic}/due", ROLE_READ, .scope = SCOPE_TOPIC, .handle = due_handle, .keys = {key_topic}, .is_volatile = true,
+        .arguments = {ROUTE_PAGED("1000")}},
+    {"GET", "/v1/topics/{topic}/record", ROLE_READ, .scope = SCOPE_TOPIC, .handle = records_handle, .keys = {key_topic}, .is_volatile = true},
+
     /* A jury's spot checks. */
     {"GET", "/v1/topics/{topic}/spot-checks", ROLE_READ, .scope = SCOPE_TOPIC, .handle = spot_checks_handle_list, .keys = {key_topic},
         .is_volatile = true, .arguments = {{"until", &spot_checks_until, NULL}, {"limit", &spot_checks_limit, "30"}}},

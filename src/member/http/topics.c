@@ -20,8 +20,8 @@ bool topics_find_kind(struct request *request, enum question_mode mode, struct m
     if (!topics_find_named(request, ret_topic)) return false;
     if (ret_topic->record.terms.mode == mode) return true;
     (void)refusal_say(&refusal, STATUS_CONFLICT, "the topic \"%s\" is a %s, not a %s%s", request->topic,
-                      topic_kind_name(ret_topic->record.terms.mode), topic_kind_name(mode),
-                      topic_is_calibrated(&ret_topic->record.terms)
+                      topic_kind_noun(ret_topic->record.terms.mode), topic_kind_noun(mode),
+                      topic_has_cases(&ret_topic->record.terms)
                           ? "; for a table of its cases, use `credimus certificate` with --after"
                           : "");
     answer_refusal(request, &refusal);

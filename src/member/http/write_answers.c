@@ -134,10 +134,20 @@ static void answer_question(struct request *request, enum ack ack) {
     answer_json(request, ack >= request->ack ? code : MHD_HTTP_ACCEPTED, &text);
 }
 
+static void answer_truths(struct request *request, enum ack ack) {
+    struct text text = {0};
+    truths_put(&text, request);
+    put_ack(&text, ack);
+    text_put_text(&text, "}\n");
+    answer_json(request, ack >= request->ack ? MHD_HTTP_OK : MHD_HTTP_ACCEPTED, &text);
+}
+
 static void answer_write(struct request *request, enum ack ack) {
     struct submission *s = &request->submission;
     if (ack == ACK_NONE) {
         answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
+    } else if (s->truths != NULL) {
+        answer_truths(request, ack);
     } else if (s->is_cut_short) {
         writes_answer_cut_short(request);
     } else if (s->is_ask && s->asked.bytes == 0) {

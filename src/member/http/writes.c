@@ -30,6 +30,8 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
         {ITEM_TELL, STATUS_BAD_HASH, "content: it does not match the SHA-256 in the item before it"},
         {ITEM_TELL, STATUS_EXPIRED, "the report has ended already, or was observed more than a lifetime ago"},
         {ITEM_TELL, STATUS_NOT_ALLOWED, LATE_NEWCOMER},
+        {ITEM_TELL, STATUS_BAD_TYPE,
+         "question: in a topic of questions, give the topic and the subject instead, and loglik by name"},
         {ITEM_RETRACT, STATUS_NOT_ALLOWED, "a vote or a reading of a series can't be retracted"},
         {ITEM_ASK, STATUS_NOT_ALLOWED,
          "the family belongs to the member that asked its first question: choose another name"},
@@ -313,7 +315,7 @@ static enum status settle_named_subject(const struct request *request, uint64_t 
     bool is_tell = item->kind == ITEM_TELL;
     struct item_subject *subject = is_tell ? &item->tell.subject : &item->retract.subject;
     enum status status = machine_find_topic(machine, subject->topic, ret_topic);
-    bool is_exact = status == STATUS_OK && topic_is_calibrated(terms), is_encoded = draft->encoded.bytes > 0;
+    bool is_exact = status == STATUS_OK && topic_has_cases(terms), is_encoded = draft->encoded.bytes > 0;
     if (is_exact && !is_encoded) subject->text = draft->written_subject;
     if (!is_exact && is_encoded)
         subject->text = slice_of(draft->subject, writes_spell(subject->text, draft->subject));
@@ -321,7 +323,8 @@ static enum status settle_named_subject(const struct request *request, uint64_t 
         return is_exact
                    ? refusal_say(
                          ret_refusal, STATUS_BAD_VALUE,
-                         "subject: a calibrated jury takes it as it is, so it must have at most %d bytes and no control character",
+                         "subject: a %s takes it as it is, so it must have at most %d bytes and no control character",
+                         topic_is_tracked(terms) ? topic_kind_noun(terms->mode) : "calibrated jury",
                          SUBJECT_BYTES_MAX)
                    : refusal_of(ret_refusal, STATUS_BAD_VALUE, "subject");
     if (status != STATUS_OK) return topic_explain(subject->topic, status, ret_refusal);
@@ -386,21 +389,27 @@ static enum status submit_in_round(struct request *request, struct replica_time 
     enum dedup_answer before = recall_find(request->http->index, &hashed, &place);
     if (status == STATUS_QUESTION_CLOSED) joining_note_former_jury(request, &draft->item.tell);
     bool is_second = before != DEDUP_UNKNOWN || status == STATUS_DUPLICATE_OBSERVATION;
-    bool skips_second = topic_is_series(terms) || (topic_is_calibrated(terms) && request->may_be_partial);
+    bool skips_second = topic_is_series(terms) || (topic_has_cases(terms) && request->may_be_partial);
     if (before == DEDUP_SAME || (is_second && skips_second)) {
         s->duplicates++;
-        s->different += before == DEDUP_DIFFERENT && topic_is_jury(terms);
+        s->different += before == DEDUP_DIFFERENT && !topic_is_series(terms);
         if (before == DEDUP_UNKNOWN) return STATUS_OK;
         carry_repeated(request, place.seq);
         note_place(s, place);
         return STATUS_OK;
     }
     if (is_second)
-        return refusal_say(ret_refusal, STATUS_DUPLICATE_OBSERVATION,
-                           "this member has voted on this subject already, and a vote can't be changed");
+        return refusal_say(
+            ret_refusal, STATUS_DUPLICATE_OBSERVATION,
+            topic_is_tracked(terms)
+                ? "this member has reported something else on this question already, and a report can't be changed"
+                : "this member has voted on this subject already, and a vote can't be changed");
     if (terms->jury.is_early && s->late == 0) writes_note_lateness(request, now, &draft->item);
-    if (topic_is_jury(terms) && !request->may_be_partial)
-        return refusal_say(ret_refusal, STATUS_QUESTION_CLOSED, "too late: voting on this subject has ended");
+    if (!topic_is_series(terms) && !request->may_be_partial)
+        return refusal_say(ret_refusal, STATUS_QUESTION_CLOSED,
+                           topic_is_tracked(terms)
+                               ? "too late: this question is sealed; a stream needs a new subject for each period"
+                               : "too late: voting on this subject has ended");
     s->late++;
     if (s->ignored.status == STATUS_OK)
         (void)refusal_say(&s->ignored, STATUS_QUESTION_CLOSED,
@@ -410,14 +419,25 @@ static enum status submit_in_round(struct request *request, struct replica_time 
 
 /* Lists of items. */
 
+/* By its id, an open question of a topic would take log-likelihoods without their names. */
+static bool writes_is_open_case(const struct machine *machine, const struct item_tell *tell) {
+    struct record_belief belief;
+    uint64_t index;
+    return tell->loglik_count > 1 && machine_find_question(machine, &tell->question, &index) == STATUS_OK &&
+           machine_is_subject(index) && machine_belief_at(machine, index, &belief) == STATUS_OK &&
+           record_belief_is_tracked(&belief);
+}
+
 /* A report that names its question by id. */
 static enum status submit_report(struct request *request, struct replica_time now, const struct draft *draft) {
     const struct question_id *id = &draft->item.tell.question;
     request->submission.skips_late = request->may_be_partial;
     if (joining_is_reopened(request, id)) return STATUS_QUESTION_CLOSED;
+    if (writes_is_open_case(http_machine(request->http), &draft->item.tell)) return STATUS_BAD_TYPE;
     enum status status = submit_item(request, now, draft);
     struct record_belief sealed;
-    if (status == STATUS_UNKNOWN_QUESTION && joining_find_case(request, id, &sealed)) return STATUS_WANTS_VOTE;
+    if (status == STATUS_UNKNOWN_QUESTION && joining_find_case(request, id, &sealed))
+        return record_belief_is_tracked(&sealed) ? STATUS_BAD_TYPE : STATUS_WANTS_VOTE;
     bool is_late = status == STATUS_UNKNOWN_QUESTION && request->may_be_partial && joining_has_ended(request, id);
     return is_late ? STATUS_QUESTION_CLOSED : status;
 }
@@ -451,6 +471,10 @@ static enum status submit_draft(struct request *request, struct replica_time now
 static enum status submit_verbatim(struct request *request, struct replica_time now, struct draft *draft,
                                    struct refusal *ret_refusal) {
     enum status status = submit_item(request, now, draft);
+    if (draft->item.kind == ITEM_TRUTH && (status == STATUS_DUPLICATE || status == STATUS_NOT_DUE)) {
+        request->submission.duplicates++;
+        return STATUS_OK;
+    }
     if (may_be_repeated(status)) return judge_repeated(request, draft, status, ret_refusal);
     return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
 }
@@ -660,7 +684,7 @@ static enum status submit_topic(struct request *request, struct refusal *ret_ref
     TRY(topic_form_take(&json, machine, name, request->http->content, &draft.item, ret_refusal));
     enum status status = machine_check_item(machine, request->http->self, &draft.item, slice_of(NULL, 0));
     if (status != STATUS_OK) return topic_explain(name, status, ret_refusal);
-    if (!draft.item.topic.is_end) (void)topic_warning(machine, terms, &request->submission.ignored);
+    if (!draft.item.topic.is_end) (void)topic_warning(machine, name, terms, &request->submission.ignored);
     status = submit_item(request, http_now(request->http), &draft);
     if (status == STATUS_DUPLICATE)
         return refusal_say(ret_refusal, STATUS_BUSY, "the same proposal is on its way; try again in a moment");
@@ -690,6 +714,37 @@ void writes_submit_drafted(struct request *request, struct draft *draft) {
         (void)refuse_item(request, draft->item.kind, status, &refusal);
         answer_refusal(request, &refusal);
     }
+}
+
+enum status writes_submit_once(struct request *request, const struct item *item, struct replica_place *ret_place) {
+    struct submission *s = &request->submission;
+    const struct draft draft = {.item = *item};
+    uint8_t bytes[ITEM_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct dedup_place place;
+    const enum status status = submit_item(request, http_now(request->http), &draft);
+    if (status == STATUS_OK) *ret_place = s->last_new;
+    if (status != STATUS_DUPLICATE) return status;
+    const struct hashed_item hashed = writes_hash(request->http, &draft, &writer);
+    const enum dedup_answer before = recall_find(request->http->index, &hashed, &place);
+    if (before != DEDUP_SAME) return before == DEDUP_UNKNOWN ? STATUS_BUSY : STATUS_CONFLICT;
+    carry_repeated(request, place.seq);
+    s->duplicates++;
+    note_place(s, place);
+    *ret_place = (struct replica_place){place.seq, place.index};
+    return STATUS_DUPLICATE;
+}
+
+void writes_conclude(struct request *request, struct replica_mark mark, enum item_kind kind, enum status status) {
+    struct refusal refusal;
+    if (status == STATUS_OK) {
+        told_backend(request);
+        writes_await(request);
+        return;
+    }
+    submitting_rewind(request->http, mark);
+    (void)refuse_item(request, kind, status, &refusal);
+    answer_refusal(request, &refusal);
 }
 
 /* Routes. */

@@ -69,7 +69,7 @@ int64_t catalog_hash(struct slice text) {
 /* The log-odds of the leader against all others together, shifted above 0. Probabilities would all round to 1. */
 static int64_t catalog_sureness(const struct record_belief *belief) {
     double rest = -INFINITY;
-    if (belief->about.is_number) return 0;
+    if (belief->about.is_number || record_belief_is_tracked(belief)) return 0;
     if (record_belief_is_case(belief))
         return (int64_t)(log1p((double)HYPOTHESES_MAX * belief->odds) * (double)QUANTA_PER_NAT);
     for (uint32_t h = 0; h < belief->hypotheses_count; h++) {

@@ -10,13 +10,20 @@
 #include "base/limits.h"
 #include "base/probe.h"
 #include "base/region.h"
+#include "wire/juries/round.h"
 
 _Static_assert(BATCH_ITEMS_MAX <= 1 << 16, "an index fits the low bits of a place");
 
 enum { SLOTS_FIRST = 1024 };
 
 bool dedup_remembers(enum item_kind kind) {
-    return kind == ITEM_TELL || kind == ITEM_RETRACT || kind == ITEM_CLOSE || kind == ITEM_RECONFIGURE;
+    return kind == ITEM_TELL || kind == ITEM_RETRACT || kind == ITEM_CLOSE || kind == ITEM_RECONFIGURE ||
+           kind == ITEM_TRUTH;
+}
+
+bool dedup_is_report_on_case(const struct item_tell *tell) {
+    return tell->loglik_count > 1 && tell->loglik_count <= TRACK_HYPOTHESES_MAX && tell->subject.topic.bytes > 0 &&
+           slice_equal(tell->observation, slice_of_text(ROUND_REPORT));
 }
 
 /* The member reports for its hosts by comparing with the state, so there is no retry to recognise. */
@@ -96,7 +103,9 @@ static void dedup_journal_key(struct dedup *dedup, uint64_t key) {
 
 void dedup_foresee(const struct dedup *dedup, const struct hashed_item *hashed) {
     const struct dedup_table *table = dedup->passing.count > 0 ? &dedup->passing : &dedup->young;
-    if (hashed->item->kind == ITEM_TELL && hashed->item->tell.odds > 0) table = &dedup->young_ballots;
+    if (hashed->item->kind == ITEM_TELL &&
+        (hashed->item->tell.odds > 0 || dedup_is_report_on_case(&hashed->item->tell)))
+        table = &dedup->young_ballots;
     if (table->slots > 0) PROBE_FORESEE(dedup_slots(table), dedup_key_of(hashed));
 }
 

@@ -57,8 +57,10 @@ struct dedup {
     struct refusals refused;
 };
 
-/* Tells, retractions, closings and proposals. */
+/* Tells, retractions, closings, proposals and a checker's answers. */
 bool dedup_remembers(enum item_kind kind);
+/* Whether it has the form of a report in a topic of questions, which is remembered like a ballot. */
+bool dedup_is_report_on_case(const struct item_tell *tell);
 /* Records an item's position. Ignores other kinds. */
 void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
 void dedup_add_passing(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);

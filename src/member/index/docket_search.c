@@ -9,15 +9,20 @@ enum status docket_read(const struct index_source *log, uint64_t leaf, struct do
     return docket_entry_of(&ret_case->verdict, &ret_case->entry);
 }
 
-enum status docket_find(const struct index_source *log, const struct docket *docket, uint64_t number,
-                        struct docket_case *ret_case) {
-    for (uint64_t at = docket->sealed.number, leaf = docket_leaf(docket, at);;) {
+enum status docket_find_from(const struct index_source *log, uint64_t at, uint64_t leaf, uint64_t number,
+                             struct docket_case *ret_case) {
+    for (;;) {
         TRY(docket_read(log, leaf, ret_case));
         if (at <= number) return STATUS_OK;
         bool may_skip = docket_skip(at) >= number;
         leaf = may_skip ? ret_case->entry.skip_leaf : ret_case->entry.previous_leaf;
         at = may_skip ? docket_skip(at) : at - 1;
     }
+}
+
+enum status docket_find(const struct index_source *log, const struct docket *docket, uint64_t number,
+                        struct docket_case *ret_case) {
+    return docket_find_from(log, docket->sealed.number, docket_leaf(docket, docket->sealed.number), number, ret_case);
 }
 
 /* Goes back as docket_find does. It tries each skip, and takes the single step if that went too far. */

@@ -18,6 +18,9 @@ enum status docket_read(const struct index_source *log, uint64_t leaf, struct do
 /* `number` is from 1 to the docket's. */
 enum status docket_find(const struct index_source *log, const struct docket *docket, uint64_t number,
                         struct docket_case *ret_case) MUST_USE;
+/* The same, going back from the case with the number `at`, which is in `leaf`. */
+enum status docket_find_from(const struct index_source *log, uint64_t at, uint64_t leaf, uint64_t number,
+                             struct docket_case *ret_case) MUST_USE;
 
 /* How many cases precede both this leaf and this time. Those that the log no longer has are taken to. */
 enum status docket_count_before(const struct index_source *log, const struct docket *docket, uint64_t leaf,

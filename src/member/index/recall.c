@@ -7,6 +7,7 @@
 #include "index/docket_search.h"
 #include "index/index.h"
 #include "machine/juries/jury_reads.h"
+#include "machine/questions/tracks.h"
 #include "machine/topic_reads.h"
 
 /* In one turn of the loop: about ten milliseconds. */
@@ -15,17 +16,18 @@ enum { ITEMS_A_STEP = 8192, BATCHES_A_STEP = 64 };
 /* Fewer passing items aren't worth a look. */
 enum { RECALL_PASSING_MIN = 4096 };
 
-/* Once a report on a list's subject is executed, the next one replaces it. */
+/* Once a report on a list's subject is executed, the next one replaces it. Once a checker's answer is, the state has it. */
 static void recall_add(struct index *index, const struct hashed_item *hashed, struct dedup_place place) {
     const struct item *item = hashed->item;
     struct machine_topic topic;
     bool has_topic = item->kind == ITEM_TELL && item->tell.subject.text.bytes > 0 &&
                      machine_find_topic(index_machine(index), item->tell.subject.topic, &topic) == STATUS_OK;
-    if (has_topic && topic_is_calibrated(&topic.record.terms))
+    if (has_topic && topic_has_cases(&topic.record.terms))
         dedup_add_ballot(&index->dedup, hashed, place);
+    else if (item->kind == ITEM_TRUTH || (has_topic && topic_is_list(&topic.record.terms)))
+        dedup_add_passing(&index->dedup, hashed, place);
     else
-        (has_topic && topic_is_list(&topic.record.terms) ? dedup_add_passing : dedup_add)(&index->dedup, hashed,
-                                                                                          place);
+        dedup_add(&index->dedup, hashed, place);
 }
 
 /* This member's ballot on a case, whether that is sealed or open. */
@@ -56,11 +58,20 @@ static bool recall_is_predecessors(struct index *index, const struct item_tell *
     const struct machine *machine = index_machine(index);
     struct index_question question;
     struct machine_topic topic;
-    if (machine_find_topic(machine, tell->subject.topic, &topic) != STATUS_OK) return false;
+    if (machine_find_topic(machine, tell->subject.topic, &topic) != STATUS_OK || topic_is_list(&topic.record.terms))
+        return false;
     const uint64_t since = machine_juror(machine, topic.record.name, index->self)->since_height;
     return since > topic.record.caseload.since_height && index_look(index, &tell->question, &question) &&
            record_belief_is_case(&question.belief) && question.belief.is_closed &&
            question.belief.verdict_height < since;
+}
+
+/* What a case keeps of a ballot or a report. */
+static struct docket_ballot recall_kept_of(const struct item_tell *tell) {
+    uint8_t steps[TRACK_HYPOTHESES_MAX];
+    if (tell->is_value) return (struct docket_ballot){.vote = (int32_t)tell->loglik[0], .odds = tell->odds};
+    track_steps_of(tell->loglik, tell->loglik_count, steps);
+    return tracks_leaning_of(steps, tell->loglik_count);
 }
 
 enum dedup_answer recall_find(struct index *index, const struct hashed_item *hashed, struct dedup_place *ret_place) {
@@ -69,12 +80,13 @@ enum dedup_answer recall_find(struct index *index, const struct hashed_item *has
     struct docket_ballot ballot;
     struct replica_lane lane;
     if (answer != DEDUP_UNKNOWN && remember_is_in_doubt(index, hashed, *ret_place)) answer = DEDUP_UNKNOWN;
-    if (hashed->item->kind != ITEM_TELL || !tell->is_value) return answer;
+    if (hashed->item->kind != ITEM_TELL || !(tell->is_value || dedup_is_report_on_case(tell))) return answer;
     if (recall_is_predecessors(index, tell)) return DEDUP_UNKNOWN;
     if (answer != DEDUP_UNKNOWN || !recall_ballot(index, &tell->question, &ballot)) return answer;
     replica_lane(index_replica(index), index->self, &lane);
     *ret_place = (struct dedup_place){lane.committed_seq, 0};
-    return ballot.vote == tell->loglik[0] && ballot.odds == tell->odds ? DEDUP_SAME : DEDUP_DIFFERENT;
+    const struct docket_ballot said = recall_kept_of(tell);
+    return ballot.vote == said.vote && ballot.odds == said.odds ? DEDUP_SAME : DEDUP_DIFFERENT;
 }
 
 /* Only when there are twice as many as it has left, so that a long queue is not sifted over and over. */

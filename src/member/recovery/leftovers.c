@@ -65,7 +65,7 @@ static FILE *leftovers_file(struct leftovers *leftovers, uint32_t member, enum l
 }
 
 /* Only the state tells a number's decimals, and an import can't name a new subject by its id. Nor can it give marks, without
- * which a report would mean something else; the file of items has those. */
+ * which a report would mean something else, or report by id in a topic of questions; the file of items has those. */
 static void leftovers_put_evidence(const struct collecting *collecting, uint32_t member, const struct item_tell *tell,
                                    struct slice content) {
     struct record_belief belief = {.height = 0};
@@ -73,7 +73,7 @@ static void leftovers_put_evidence(const struct collecting *collecting, uint32_t
     bool is_known = machine_find_question(collecting->machine, &tell->question, &index) == STATUS_OK &&
                     machine_belief_at(collecting->machine, index, &belief) == STATUS_OK;
     if (!is_known && (tell->is_value || tell->subject.topic.bytes > 0)) return;
-    if (!report_marks_are_plain(&tell->marks)) return;
+    if (!report_marks_are_plain(&tell->marks) || (is_known && record_belief_is_tracked(&belief))) return;
     FILE *file = leftovers_file(collecting->leftovers, member, LEFTOVER_EVIDENCE);
     if (file == NULL) return;
     json_t *json = leftovers_evidence_of(tell, belief.about.decimals, content);

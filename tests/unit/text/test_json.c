@@ -57,7 +57,7 @@ static const struct json_field fields[] = {{"t", take_text, false, NULL},
 static enum status read_sample(uint8_t *text, size_t bytes, struct json_test_sample *ret_sample,
                                struct refusal *ret_refusal) {
     struct json json = json_of(text, bytes);
-    uint32_t present;
+    uint64_t present;
     *ret_sample = (struct json_test_sample){0};
     TRY(json_take_object(&json, fields, 4, ret_sample, &present, ret_refusal));
     return json_end(&json);

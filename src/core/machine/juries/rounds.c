@@ -153,11 +153,15 @@ void rounds_read(const struct machine *machine, const struct row *row, const str
         struct machine_report report;
         row_report(row, i, &report);
         (void)member_set_add(&ret_round->heard, report.member);
-        if (row->is_case) ret_round->odds[report.member] = row_ballot(row, i).odds;
-        if (topic_is_jury(terms) && report.ratios[0] == ROUND_HIDDEN)
+        if (row->is_case) {
+            const struct row_ballot ballot = row->is_tracked ? tracks_leaning(machine, row, i) : row_ballot(row, i);
+            ret_round->values[report.member] = ballot.vote;
+            ret_round->odds[report.member] = ballot.odds;
+        } else if (topic_is_jury(terms) && report.ratios[0] == ROUND_HIDDEN) {
             (void)member_set_add(&ret_round->hidden, report.member);
-        else
-            ret_round->values[report.member] = row->is_case ? row_ballot(row, i).vote : report.ratios[0];
+        } else {
+            ret_round->values[report.member] = report.ratios[0];
+        }
     }
 }
 

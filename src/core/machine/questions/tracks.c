@@ -120,17 +120,24 @@ void tracks_await(struct machine *machine, const struct track_seal *seal) {
     waiting_push(&machine->subjects.waiting, &seal->one);
 }
 
-struct row_ballot tracks_leaning(const struct machine *machine, const struct row *row, uint32_t i) {
-    const uint8_t *steps = row_steps(row, i);
-    struct row_ballot ballot = row_ballot(row, i);
-    ballot.odds = TRACK_STEPS_MAX;
-    for (uint32_t h = 0; h < tracks_terms(machine, row->topic)->hypotheses_count; h++) {
+struct docket_ballot tracks_leaning_of(const uint8_t *steps, uint32_t hypotheses_count) {
+    struct docket_ballot ballot = {.vote = BALLOT_ABSTAINS, .odds = TRACK_STEPS_MAX};
+    for (uint32_t h = 0; h < hypotheses_count; h++) {
         if (steps[h] == 0 && ballot.vote == BALLOT_ABSTAINS)
             ballot.vote = (int32_t)h;
         else if (steps[h] < ballot.odds)
             ballot.odds = steps[h];
     }
     if (ballot.odds == 0) ballot.vote = BALLOT_ABSTAINS;
+    return ballot;
+}
+
+struct row_ballot tracks_leaning(const struct machine *machine, const struct row *row, uint32_t i) {
+    const struct docket_ballot leaning =
+        tracks_leaning_of(row_steps(row, i), tracks_terms(machine, row->topic)->hypotheses_count);
+    struct row_ballot ballot = row_ballot(row, i);
+    ballot.vote = leaning.vote;
+    ballot.odds = leaning.odds;
     return ballot;
 }
 

@@ -7,6 +7,7 @@
 
 #include "machine/questions/track_reads.h"
 #include "machine/row.h"
+#include "wire/juries/docket.h"
 
 /* A topic's part of the state. A record whose since_height is 0 begins anew within the block. */
 struct topic_track {
@@ -40,6 +41,7 @@ bool tracks_judge(const struct machine *machine, const struct row *row, bool has
                   struct track_seal *ret_seal);
 void tracks_await(struct machine *machine, const struct track_seal *seal);
 /* What the docket keeps of a report: its favourite hypothesis, and by how many steps that leads. A tie is an abstention. */
+struct docket_ballot tracks_leaning_of(const uint8_t *steps, uint32_t hypotheses_count);
 struct row_ballot tracks_leaning(const struct machine *machine, const struct row *row, uint32_t i);
 
 /* After the sealed ids. */

@@ -117,7 +117,7 @@ void waiting_move(struct waiting *waiting, struct arena *arena, uint64_t budget,
 
 /* Returns the page's bytes, which are undefined. */
 static uint8_t *waiting_append_page(struct waiting *waiting, uint32_t topic, size_t steps_count) {
-    struct waiting_queue *queue = &waiting->queues[topic];
+    struct waiting_line *queue = &waiting->queues[topic];
     CHECK(waiting->pages_count < waiting->pages_max);
     const uint32_t page = waiting->free > 0 ? waiting->free : ++waiting->pages_touched;
     if (waiting->free > 0) waiting->free = waiting_page_at(waiting, page)->next;
@@ -159,7 +159,7 @@ bool waiting_next(const struct waiting *waiting, uint32_t topic, bool undrawn_on
 
 /* No entry ever comes to be at stake again, so each is passed once. */
 bool waiting_first_at_stake(struct waiting *waiting, uint32_t topic, struct waiting_question *ret_one) {
-    struct waiting_queue *queue = &waiting->queues[topic];
+    struct waiting_line *queue = &waiting->queues[topic];
     for (uint32_t page = queue->watched > 0 ? queue->watched : queue->head; page > 0;) {
         struct waiting_page *head = waiting_page_at(waiting, page);
         queue->watched = page;
@@ -220,7 +220,7 @@ void waiting_update(struct waiting *waiting, const struct waiting_question *one)
 }
 
 void waiting_pop(struct waiting *waiting, uint32_t topic) {
-    struct waiting_queue *queue = &waiting->queues[topic];
+    struct waiting_line *queue = &waiting->queues[topic];
     const uint32_t page = queue->head;
     struct waiting_page *head = waiting_page_at(waiting, page);
     const uint32_t link = waiting_link(page, head->first++);

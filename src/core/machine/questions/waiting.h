@@ -24,7 +24,7 @@ struct waiting_page {
     struct hash leaf;
 };
 
-struct waiting_queue {
+struct waiting_line {
     uint32_t head, tail, pages_count;
     uint32_t watched; /* no page before this one has an entry that can become overdue; 0: begin at the head */
     uint64_t undrawn;
@@ -36,7 +36,7 @@ struct waiting {
     struct id_chains chains;
     uint32_t pages_count, pages_touched, pages_max, free;
     uint32_t count;
-    struct waiting_queue queues[TOPICS_MAX];
+    struct waiting_line queues[TOPICS_MAX];
 };
 
 /* An entry, unpacked. */

@@ -124,8 +124,14 @@ static enum status dockets_find_range(struct request *request, const struct dock
 static bool dockets_begin(struct request *request) {
     struct docket_run *run = &request->docket;
     struct machine_topic topic;
-    if (!topics_find_kind(request, MODE_PANEL, &topic)) return false;
-    if (!topic_is_calibrated(&topic.record.terms))
+    if (!topics_find_named(request, &topic)) return false;
+    const bool is_tracked = topic_is_tracked(&topic.record.terms);
+    if (!is_tracked && !topics_find_kind(request, MODE_PANEL, &topic)) return false;
+    if (is_tracked && run->has_ballots)
+        answer_sentence(
+            request, STATUS_CONFLICT,
+            "ballots: a topic of questions has none; `credimus certificate --report` proves a member's report");
+    else if (!topic_has_cases(&topic.record.terms))
         answer_sentence(request, STATUS_CONFLICT,
                         "only a calibrated jury has tables, and this one was proposed without --one-in");
     else if (run->has_since && run->position != NULL)
@@ -208,7 +214,11 @@ static void dockets_put_object(struct docket_run *run, const struct roster *rost
     text_put_text(text, ", \"subject\": ");
     text_put_string(text, one->verdict.about.subject);
     render_outcome(text, &one->verdict);
-    text_format(text, ", \"odds\": %" PRIu32 ", \"decided_so_far\": %" PRIu64, one->verdict.odds, one->entry.decided);
+    if (record_belief_is_tracked(&one->verdict))
+        jury_put_case(text, &one->verdict);
+    else
+        text_format(text, ", \"odds\": %" PRIu32, one->verdict.odds);
+    text_format(text, ", \"decided_so_far\": %" PRIu64, one->entry.decided);
     text_format(text, ", \"one_in\": %" PRIu32 ", \"members\": %" PRIu32, one->verdict.terms.one_in,
                 one->verdict.heads);
     render_word(text, "time", rfc3339_put(one->verdict.verdict_time_us, RFC3339_SECONDS, time));
@@ -332,7 +342,7 @@ void dockets_handle_table(struct request *request) {
     if (run->sealed == 0) {
         answer_sentence(
             request, STATUS_TOO_EARLY,
-            "this jury has sealed no case yet: that takes ballots from all members, or from a quorum and then one window");
+            "this topic has sealed no case yet: that takes ballots or reports from all members, or from a quorum and then one window");
         return;
     }
     if (run->lacked == run->sealed) {

@@ -76,7 +76,7 @@ bool rounds_find(struct request *request, const struct machine_topic *topic) {
     struct refusal refusal;
     if (!rounds_take_subject(request, &subject)) return false;
     struct item_subject name = {topic->record.name, subject_text(&subject)};
-    if (topic_is_calibrated(terms)) name.text = slice_of_text(request->subject);
+    if (topic_has_cases(terms)) name.text = slice_of_text(request->subject);
     if (topic_is_series(terms) && !request->rounds.has_time) {
         const struct series_key key = series_key_of(name.topic, name.text);
         return rounds_find_latest(request, &key);

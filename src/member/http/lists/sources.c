@@ -479,7 +479,7 @@ static enum status sources_take_lists(struct json *json, void *form) {
     };
     struct source_run *run = sources_run_of(form);
     struct refusal refusal;
-    uint32_t present;
+    uint64_t present;
     bool is_first = true, has_more;
     run->lists = ((struct sources_form *)form)->lists;
     TRY(json_open_array(json));
@@ -522,7 +522,7 @@ static enum status sources_take_support(struct json *json, void *form) {
     };
     const struct source_support *support = &sources_run_of(form)->support;
     struct refusal refusal;
-    uint32_t present;
+    uint64_t present;
     TRY(json_take_object(json, fields, sizeof fields / sizeof fields[0], form, &present, &refusal));
     return num_max_u64(support->paired, support->orphaned) <= support->entries ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -547,7 +547,7 @@ static enum status sources_read_form(struct request *request, struct sources_for
         {"removed", sources_take_removed, false, "true or false"},
     };
     struct json json = json_of(request->body, request->body_bytes);
-    uint32_t present;
+    uint64_t present;
     memcpy(form->run.topic, request->topic, sizeof form->run.topic);
     TRY(json_take_object(&json, fields, sizeof fields / sizeof fields[0], form, &present, ret_refusal));
     if (json_end(&json) == STATUS_OK) return STATUS_OK;

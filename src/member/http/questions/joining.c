@@ -325,7 +325,8 @@ void joining_note_former_jury(struct request *request, const struct item_tell *b
     struct machine_topic topic;
     struct index_question sealed;
     MUST(machine_find_topic(machine, ballot->subject.topic, &topic));
-    if (!topic_is_calibrated(&topic.record.terms)) return;
+    if (!topic_has_cases(&topic.record.terms)) return;
+    const char *kind = topic_is_jury(&topic.record.terms) ? "jury" : "topic";
     uint64_t adopted = topic.record.height;
     for (uint32_t m = 0; m < machine_roster(machine)->members; m++)
         if (roster_has(machine_roster(machine), m))
@@ -335,7 +336,8 @@ void joining_note_former_jury(struct request *request, const struct item_tell *b
         return;
     (void)refusal_say(
         &s->ignored, STATUS_QUESTION_CLOSED,
-        "an ended jury of the same name has judged cases with these ids. Its verdicts stay, and this jury's tables lack them; use other ids, or another name");
+        "an ended %s of the same name has judged cases with these ids. Its verdicts stay, and this %s's tables lack them; use other ids, or another name",
+        kind, kind);
 }
 
 void joining_put_verdict(struct text *text, const struct request *request) {

@@ -20,6 +20,7 @@
 #include "http/lists/witnesses.h"
 #include "http/page.h"
 #include "http/questions/report_proofs.h"
+#include "http/questions/truths.h"
 #include "http/receipts.h"
 #include "http/server/ready.h"
 #include "http/server/router.h"
@@ -77,6 +78,7 @@ struct submission {
     struct refusal refusal;      /* why, at `line` and `position` */
     struct refusal ignored;      /* why an accepted item does not count, or STATUS_OK */
     struct objections_sent objections;
+    struct truths *truths; /* of a checker's answers, which are judged row by row; otherwise NULL */
     uint64_t line;
     uint64_t position;
 };

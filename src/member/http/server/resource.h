@@ -85,6 +85,10 @@ void questions_handle_list(struct request *request);
 void questions_handle_lookup(struct request *request);
 void questions_handle_history(struct request *request);
 
+/* due.c, records.c */
+void due_handle(struct request *request);
+void records_handle(struct request *request);
+
 /* topics.c, lookup.c */
 /* The topic that the path names. False: there is none, and the request is answered. */
 bool topics_find_named(struct request *request, struct machine_topic *ret_topic);
@@ -180,6 +184,12 @@ void stream_handle(struct request *request);
 /* writes.c */
 /* Submits an item that a resource has made, and answers once it has its acknowledgement. */
 void writes_submit_drafted(struct request *request, struct draft *draft);
+/* Submits one of several items that a resource makes after submitting_begin, and that execution would take now. STATUS_DUPLICATE, also with a
+ * place, if it is on its way already, and STATUS_CONFLICT if another one is in its stead. */
+enum status writes_submit_once(struct request *request, const struct item *item,
+                               struct replica_place *ret_place) MUST_USE;
+/* Answers once they have their acknowledgement. With any other status, it takes them back and refuses the request. */
+void writes_conclude(struct request *request, struct replica_mark mark, enum item_kind kind, enum status status);
 void writes_handle_ask(struct request *request);
 void writes_handle_tell(struct request *request);
 void writes_handle_retract(struct request *request);

@@ -45,7 +45,7 @@ struct route {
     route_key *keys[ROUTE_KEYS_MAX];
     struct route_argument arguments[ROUTE_ARGUMENTS_MAX];
     enum route_scope scope;
-    bool has_body;    /* a read that keeps its body until it is answered */
+    bool has_body;    /* it keeps its body until it is answered */
     bool is_volatile; /* its answers get no ETag */
     bool takes_basic; /* a read by appliances that can send a token only as a password */
     bool is_stream;   /* its answer has no end */

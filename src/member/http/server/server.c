@@ -158,6 +158,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     free_body(request);
     text_free(&request->text);
     text_free(&request->submission.asked);
+    truths_free(request->submission.truths);
     text_free(&request->evidence.text);
     text_free(&request->hosts.answer);
     text_free(&request->own.text);

@@ -228,6 +228,7 @@ static void note_refused(struct http *http, const struct replica_event *event) {
         if (event->seq == s->first_seq && event->item < s->first_index) continue;
         if (event->seq == s->seq && event->item > s->index) continue;
         waiting_note_refusal(s, event);
+        truths_on_event(s->truths, event);
     }
 }
 

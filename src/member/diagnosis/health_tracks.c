@@ -1,0 +1,258 @@
+#include "diagnosis/health_tracks.h"
+
+#include <inttypes.h>
+
+#include "api/prometheus.h"
+#include "api/render.h"
+#include "codec/rfc3339.h"
+#include "health/troubles.h"
+#include "machine/juries/jury_reads.h"
+#include "machine/questions/track_reads.h"
+#include "text/refusal.h"
+
+enum { HEALTH_TRACKS_KEY_BYTES = TOPIC_NAME_BYTES_MAX + 32, HEALTH_TRACKS_NAMED_MAX = 8 };
+
+struct health_track {
+    const struct machine *machine;
+    const struct record_topic *topic;
+    const struct track *track;
+    uint32_t self;
+};
+
+/* Troubles. Each of these writes the detail of one, or nothing if that does not apply. */
+
+static void health_tracks_no_checker(struct text *detail, const struct health_track *of) {
+    const struct slice checker = of->topic->terms.track.checker;
+    if (!roster_has_name(render_roster(of->machine), checker))
+        text_format(detail, "the checker %.*s is no member any more, so nobody can answer", (int)checker.bytes,
+                    (const char *)checker.data);
+}
+
+static void health_tracks_over_bound(struct text *detail, const struct health_track *of) {
+    const struct track_record *record = &of->track->record;
+    for (uint32_t h = 0; h < record->hypotheses_count; h++) {
+        const struct track_errors errors = track_record_errors(record, h);
+        if (track_errors_are_within(errors, of->track->one_in)) continue;
+        text_format(detail, "%s%" PRIu64 " of %" PRIu64 " questions that were %s%.*s got a wrong verdict",
+                    detail->bytes > 0 ? "; " : "", errors.wrong, errors.questions,
+                    errors.wrong > record->of[h].wrong ? "or may have been " : "",
+                    REFUSAL_QUOTE(of->topic->terms.hypotheses[h]));
+        text_format(detail, ", and 1 in %" PRIu32 " takes %" PRIu64 " more such answers", of->track->one_in,
+                    errors.wrong * of->track->one_in - errors.questions);
+    }
+}
+
+static void health_tracks_overdue(struct text *detail, const struct health_track *of) {
+    uint64_t overdue = 0;
+    for (uint32_t h = 0; h < of->track->record.hypotheses_count; h++) overdue += of->track->record.of[h].overdue;
+    if (overdue > 0)
+        text_format(detail, "%" PRIu64 " %s overdue, and counted as wrong", overdue,
+                    overdue == 1 ? "verdict's answer is" : "verdicts' answers are");
+    else if (of->track->missed > 0)
+        text_format(detail, "%" PRIu64 " %s become overdue since the last one came", of->track->missed,
+                    of->track->missed == 1 ? "answer has" : "answers have");
+}
+
+static void health_tracks_waiting(struct text *detail, const struct health_track *of) {
+    if (of->track->record.waiting >= of->topic->terms.track.waiting_max)
+        text_format(detail, "%" PRIu64 " verdicts await their answers, and no more are given from %" PRIu32 " on",
+                    of->track->record.waiting, of->topic->terms.track.waiting_max);
+}
+
+static uint32_t health_tracks_count_lacking(const struct track_record *record) {
+    uint32_t count = 0;
+    for (uint32_t h = 0; h < record->hypotheses_count; h++) count += record->of[h].credit < TRACK_CREDIT_NEEDED;
+    return count;
+}
+
+static void health_tracks_put_credits(struct text *detail, const struct health_track *of) {
+    const struct track_record *record = &of->track->record;
+    for (uint32_t h = 0; h < record->hypotheses_count; h++)
+        if (record->of[h].credit < TRACK_CREDIT_NEEDED)
+            text_format(detail, "%s%.*s has %" PRIu32,
+                        detail->bytes > 0 ? ", " : "a verdict takes a credit of 50, and ",
+                        REFUSAL_QUOTE(of->topic->terms.hypotheses[h]), record->of[h].credit);
+    text_format(detail, "; answers so far: %" PRIu64 ", due: %" PRIu64, of->track->answers, of->track->due);
+}
+_Static_assert(TRACK_CREDIT_NEEDED == 50 && TRACK_CREDIT_LOSS == 4, "the sentences here say so");
+
+/* It is worth a warning only once questions have gone without a verdict. */
+static bool health_tracks_is_stopped(const struct health_track *of) {
+    const struct track_record *record = &of->track->record;
+    return of->track->newest > 0 && health_tracks_count_lacking(record) == record->hypotheses_count;
+}
+
+static void health_tracks_no_credit(struct text *detail, const struct health_track *of) {
+    if (health_tracks_is_stopped(of)) health_tracks_put_credits(detail, of);
+}
+
+/* A rare hypothesis may lack its credit for good. */
+static void health_tracks_some_credit(struct text *detail, const struct health_track *of) {
+    if (!health_tracks_is_stopped(of) && health_tracks_count_lacking(&of->track->record) > 0)
+        health_tracks_put_credits(detail, of);
+}
+
+static bool health_tracks_is_silent(const struct health_track *of, uint32_t member) {
+    const struct juror *juror = machine_juror(of->machine, of->topic->name, member);
+    return juror_is_silent(juror) || juror->shortfall > 0 ||
+           machine_stalled_for(of->machine, of->topic->name, member) > 0;
+}
+
+static void health_tracks_silent(struct text *detail, const struct health_track *of) {
+    const struct roster *roster = machine_roster(of->machine);
+    const uint64_t stalled = machine_stalled(of->machine, of->topic->name);
+    const uint64_t lost = machine_docket(of->machine, of->topic->name)->attendance.shortfall;
+    uint32_t named = 0;
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && health_tracks_is_silent(of, m) && named++ < HEALTH_TRACKS_NAMED_MAX)
+            text_format(detail, "%s%s", named > 1 ? ", " : "no reports in time from ", roster->names[m]);
+    if (named == 0) return;
+    if (named > HEALTH_TRACKS_NAMED_MAX)
+        text_format(detail, " and %" PRIu32 " more", named - HEALTH_TRACKS_NAMED_MAX);
+    if (stalled > 0) text_format(detail, "; questions that still lack a quorum after a window: %" PRIu64, stalled);
+    if (lost > 0) text_format(detail, "; questions that have ended without a quorum: %" PRIu64, lost);
+}
+
+/* Only for this member, since a liar can report on questions that it has made up. */
+static void health_tracks_alone(struct text *detail, const struct health_track *of) {
+    char time[RFC3339_BYTES];
+    const uint64_t since_us = roster_has(machine_roster(of->machine), of->self)
+                                  ? machine_alone_since_us(of->machine, of->topic, of->self)
+                                  : 0;
+    if (since_us > 0)
+        text_format(detail, "too few have reported on this member's questions since %s for any to begin",
+                    rfc3339_put(since_us, RFC3339_SECONDS, time));
+}
+
+#define HEALTH_TRACKS_DUE "To see what is due: credimus answer MEMBER_DIR --due --topic TOPIC"
+#define HEALTH_TRACKS_CREDIT                                                                                                          \
+    "Each call that the checker confirms adds 1, and a wrong or overdue one takes 4. If the credit stays low although answers come, " \
+    "the sensors are too weak or wrong, which `credimus backtest` shows. " HEALTH_TRACKS_DUE
+
+static const struct {
+    void (*describe)(struct text *detail, const struct health_track *of);
+    struct health_kind kind; /* its key is the cause */
+} health_tracks_kinds[] = {
+    {health_tracks_no_checker,
+     {"track_no_checker", HEALTH_WARNING, "A TOPIC HAS LOST ITS CHECKER",
+      "Admit that member again, or begin a new record with another checker: credimus topic propose MEMBER_DIR TOPIC --checker CHECKER"}},
+    {health_tracks_over_bound,
+     {"track_over_bound", HEALTH_WARNING, "A TRACK RECORD IS OVER ITS BOUND",
+      "The other hypotheses get no verdicts until further answers bring it within the bound, so keep answering, overdue verdicts first. "
+      "See whether the sensors have failed. If the answers were wrong: credimus answer CHECKER_DIR --from FILE --correct --topic TOPIC"}},
+    {health_tracks_overdue,
+     {"track_overdue", HEALTH_WARNING, "ANSWERS ARE OVERDUE",
+      "This ends when the checker answers again, and has answered each overdue verdict. If it needs more time, propose a longer --answer-within. " HEALTH_TRACKS_DUE}},
+    {health_tracks_waiting,
+     {"track_waiting", HEALTH_WARNING, "TOO MANY VERDICTS AWAIT THEIR ANSWERS",
+      "Verdicts resume when the checker answers some, or with a higher --waiting-max. " HEALTH_TRACKS_DUE}},
+    {health_tracks_no_credit,
+     {"track_no_credit", HEALTH_WARNING, "TOO FEW ANSWERS FOR ANY VERDICT", HEALTH_TRACKS_CREDIT}},
+    {health_tracks_some_credit,
+     {"track_low_credit", HEALTH_OK, "TOO FEW ANSWERS FOR SOME VERDICTS", HEALTH_TRACKS_CREDIT}},
+    {health_tracks_silent,
+     {"station_silent", HEALTH_WARNING, "STATIONS ARE SILENT",
+      "This ends once they report again, and questions have had their quorum for a while. See whether their programs run, and use the same subjects. "
+      "If they are only late, propose a longer --window or --deadline."}},
+    {health_tracks_alone,
+     {"station_alone", HEALTH_WARNING, "THIS MEMBER REPORTS ALONE",
+      "This ends when others report on the same questions. Ask your partners whether their stations run, and spell their subjects as yours does."}},
+};
+
+void health_tracks_add_of(const struct machine *machine, const struct record_topic *topic, uint32_t self,
+                          json_t *troubles) {
+    const struct health_track of = {machine, topic, machine_track(machine, topic->name), self};
+    char name[TOPIC_NAME_BYTES_MAX + 1] = "", key[HEALTH_TRACKS_KEY_BYTES];
+    memcpy(name, topic->name.data, topic->name.bytes);
+    for (size_t i = 0; i < sizeof health_tracks_kinds / sizeof *health_tracks_kinds; i++) {
+        struct health_kind kind = health_tracks_kinds[i].kind;
+        struct text detail = {0};
+        health_tracks_kinds[i].describe(&detail, &of);
+        (void)snprintf(key, sizeof key, "%s %s", kind.key, name);
+        kind.key = key;
+        if (detail.bytes > 0) {
+            json_t *trouble =
+                health_add(troubles, kind, "in the topic %s, %.*s", name, (int)detail.bytes, detail.data);
+            health_fill(health_label(health_tracks_kinds[i].kind.key, trouble), "TOPIC", name);
+        }
+        text_free(&detail);
+    }
+}
+
+static bool health_tracks_next(const struct machine *machine, struct machine_topic *topic) {
+    while (machine_topic_next(machine, topic->record.name, topic))
+        if (topic_is_tracked(&topic->record.terms)) return true;
+    return false;
+}
+
+void health_tracks_add(const struct machine *machine, uint32_t self, json_t *troubles) {
+    for (struct machine_topic topic = {0}; health_tracks_next(machine, &topic);)
+        health_tracks_add_of(machine, &topic.record, self, troubles);
+}
+
+/* Metrics. */
+
+static void health_tracks_put_line(struct text *text, const char *name, const struct health_track *of,
+                                   const char *label, struct slice value, const char *state, double number) {
+    char spelled[HYPOTHESIS_BYTES_MAX + 1] = "";
+    memcpy(spelled, value.data, value.bytes);
+    text_format(text, "credimus_%s{topic=\"%.*s\",%s=\"", name, (int)of->topic->name.bytes,
+                (const char *)of->topic->name.data, label);
+    metrics_put_label(text, spelled);
+    if (state != NULL) text_format(text, "\",state=\"%s", state);
+    text_put_text(text, "\"} ");
+    text_put_double(text, number);
+    text_put_text(text, "\n");
+}
+_Static_assert(MEMBER_NAME_BYTES_MAX <= HYPOTHESIS_BYTES_MAX, "either is a label");
+
+static void health_tracks_put_questions(struct text *text, const char *name, const struct health_track *of) {
+    static const char *const states[] = {"sealed", "decided", "pending", "due", "waiting"};
+    const struct docket *docket = machine_docket(of->machine, of->topic->name);
+    const uint64_t counts[] = {docket->sealed.number, docket->decided, of->topic->caseload.pending, of->track->due,
+                               of->track->record.waiting};
+    for (size_t i = 0; i < sizeof states / sizeof *states; i++)
+        health_tracks_put_line(text, name, of, "state", slice_of_text(states[i]), NULL, (double)counts[i]);
+}
+
+static void health_tracks_put_counts(struct text *text, const char *name, const struct health_track *of) {
+    static const char *const states[] = {"answered", "right", "wrong", "overdue", "forfeited", "credit"};
+    for (uint32_t h = 0; h < of->track->record.hypotheses_count; h++) {
+        const struct track_counts *all = &of->track->record.of[h];
+        const uint64_t counts[] = {all->answered, all->right, all->wrong, all->overdue, all->forfeited, all->credit};
+        for (size_t i = 0; i < sizeof states / sizeof *states; i++)
+            health_tracks_put_line(text, name, of, "hypothesis", of->topic->terms.hypotheses[h], states[i],
+                                   (double)counts[i]);
+    }
+}
+
+static void health_tracks_put_reputations(struct text *text, const char *name, const struct health_track *of) {
+    const struct roster *roster = machine_roster(of->machine);
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m))
+            health_tracks_put_line(text, name, of, "name", slice_of_text(roster->names[m]), NULL,
+                                   (double)of->track->reputations[m] / TRACK_REPUTATION_ONE);
+}
+
+void health_tracks_put_metrics(struct text *text, const struct machine *machine) {
+    static const struct {
+        const char *name, *help;
+        void (*put)(struct text *text, const char *name, const struct health_track *of);
+    } metrics[] = {
+        {"track_questions",
+         "A topic's questions. The sealed include the decided. The due await an answer, and the waiting are those of them with a verdict.",
+         health_tracks_put_questions},
+        {"track_record",
+         "Answered questions with this truth, and those with a right or wrong verdict; overdue and forfeited verdicts for it; its credit.",
+         health_tracks_put_counts},
+        {"track_reputation", "The member's weight in a topic of questions, from 0 to 1.",
+         health_tracks_put_reputations},
+    };
+    for (size_t i = 0; i < sizeof metrics / sizeof *metrics; i++) {
+        metrics_put_head(text, metrics[i].name, "gauge", metrics[i].help);
+        for (struct machine_topic topic = {0}; health_tracks_next(machine, &topic);)
+            metrics[i].put(text, metrics[i].name,
+                           &(struct health_track){machine, &topic.record, machine_track(machine, topic.record.name),
+                                                  MEMBERS_MAX});
+    }
+}
