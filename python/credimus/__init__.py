@@ -24,6 +24,7 @@ from ._answers import (
     TrackRecord,
     Written,
 )
+from ._backtest import Backtest, BacktestRow, backtest
 from ._bans import Ban, Blocking, Listing, Spared
 from ._blocklist import Below, Blocklist, BlocklistEntry, Finding, State, verify_blocklist
 from ._calibration import Ballot, Ballots, Calibration
@@ -79,18 +80,18 @@ from ._verify import (
 __version__ = _version
 
 __all__ = [
-    "Ack", "Amount", "Attachment", "BadAnswer", "Ballot", "Ballots", "Ban", "Belief", "Below", "Blocking", "Blocklist",
-    "BlocklistEntry", "Calibration", "Case", "Caseload", "Cases", "Cast", "CertifiedEntry", "CertifiedJuror",
-    "CertifiedList", "CertifiedRecord", "CertifiedTable", "CertifiedTerms", "CertifiedTopic", "Change", "CheckHistory",
-    "CheckMember", "CheckedTable", "Checkers", "ClassFigures", "Clock", "Combined", "Cover", "CurvePoint", "Decision",
-    "Decisions", "Doubt", "DrawnCase", "Duration", "Error", "Estimate", "Event", "Events", "Evidence", "Figures",
-    "Finding", "Follower", "Found", "GroupCheck", "GroupChecks", "Immediate", "InvalidCertificate", "InvalidReceipt",
-    "Jury", "Lack", "Lead", "LeftOut", "ListStanding", "Listing", "LoggedReport", "Member", "MemberFigures", "Move",
-    "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges",
-    "Reading", "Reason", "RecordCounts", "Refusal", "Refused", "Reported", "Round", "Said", "Sample", "Signer",
-    "Source", "Spared", "SpotCase", "SpotCheck", "SpotChecked", "Standing", "State", "Status", "TableClass",
-    "TableFigures", "Terms", "Textbook", "Tip", "ToReview", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories",
-    "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed", "Written", "combine", "decide", "decide_many",
-    "follow", "verify", "verify_absence", "verify_blocklist", "verify_list", "verify_receipt", "verify_report",
-    "verify_spot_check", "verify_table",
+    "Ack", "Amount", "Attachment", "Backtest", "BacktestRow", "BadAnswer", "Ballot", "Ballots", "Ban", "Belief",
+    "Below", "Blocking", "Blocklist", "BlocklistEntry", "Calibration", "Case", "Caseload", "Cases", "Cast",
+    "CertifiedEntry", "CertifiedJuror", "CertifiedList", "CertifiedRecord", "CertifiedTable", "CertifiedTerms",
+    "CertifiedTopic", "Change", "CheckHistory", "CheckMember", "CheckedTable", "Checkers", "ClassFigures", "Clock",
+    "Combined", "Cover", "CurvePoint", "Decision", "Decisions", "Doubt", "DrawnCase", "Duration", "Error", "Estimate",
+    "Event", "Events", "Evidence", "Figures", "Finding", "Follower", "Found", "GroupCheck", "GroupChecks", "Immediate",
+    "InvalidCertificate", "InvalidReceipt", "Jury", "Lack", "Lead", "LeftOut", "ListStanding", "Listing",
+    "LoggedReport", "Member", "MemberFigures", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap",
+    "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Reason", "RecordCounts", "Refusal", "Refused",
+    "Reported", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase", "SpotCheck", "SpotChecked",
+    "Standing", "State", "Status", "TableClass", "TableFigures", "Terms", "Textbook", "Tip", "ToReview", "Topic",
+    "Total", "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed",
+    "Written", "backtest", "combine", "decide", "decide_many", "follow", "verify", "verify_absence", "verify_blocklist",
+    "verify_list", "verify_receipt", "verify_report", "verify_spot_check", "verify_table",
 ]  # fmt: skip

@@ -26,6 +26,7 @@ FORK_SIZE = 163840
 SCRATCH_SIZE = 1 << 20
 MEMBERS_MAX = 256
 HYPOTHESES_MAX = 64
+TRACK_HYPOTHESES_MAX = 16
 TOTAL_MAX = 1 << 57
 WEIGHT_ONE = 65536
 ONE_IN_MAX = 1_000_000
@@ -258,6 +259,16 @@ class Track(Structure):
         *((name, c_uint32) for name in ("one_in", "members", "reason", "check_one_in")),
         *((name, c_uint64) for name in ("waiting", "waiting_max", "answer_within_us", "since_height", "since_us")),
         ("of", TrackCounts * 16), ("checker", c_char * 65), ("text", c_char * 8192),
+    ]  # fmt: skip
+
+
+class Backtest(Structure):
+    """struct credimus_backtest"""
+
+    _fields_ = [
+        ("questions", c_size_t), ("sensors", c_uint32), ("hypotheses", c_uint32),
+        ("reports", POINTER(c_void_p)), ("truths", c_void_p),
+        *((name, c_uint32) for name in ("one_in", "answer_every", "waiting_max", "check_one_in")),
     ]  # fmt: skip
 
 
@@ -536,6 +547,12 @@ library.credimus_spot_advise.restype = c_uint32
 library.credimus_spot_describe_batch.argtypes = (
     POINTER(Draw), POINTER(SpotTable), POINTER(SpotCaption), c_int, *BUFFER, FAULT,
 )  # fmt: skip
+library.credimus_backtest_pack.argtypes = (c_void_p, c_size_t, c_uint32, c_void_p, POINTER(c_size_t), FAULT)
+library.credimus_backtest_size.restype = c_size_t
+library.credimus_backtest_run.argtypes = (POINTER(Backtest), c_void_p, c_void_p, c_void_p, c_size_t, FAULT)
+library.credimus_backtest_read.argtypes = (c_void_p, POINTER(TrackCounts), POINTER(c_double))
+library.credimus_backtest_read.restype = None
+library.credimus_backtest_describe.argtypes = (c_void_p, POINTER(c_char_p), POINTER(c_char_p), c_int, *BUFFER, FAULT)
 library.credimus_nats.argtypes = (c_char_p, POINTER(c_int64))
 library.credimus_listing_next.argtypes = (POINTER(Listing), POINTER(List), POINTER(ListingEntry))
 library.credimus_listing_find.argtypes = (POINTER(Listing), c_char_p, POINTER(ListingEntry))

@@ -28,6 +28,14 @@ def refuse_workbook_name(path: FilePath) -> None:
         raise ValueError(f"{path} would be no workbook; end a sheet's name in .csv, which every spreadsheet opens")
 
 
+def save_html(path: FilePath, html: str) -> None:
+    """Replaces only an earlier report."""
+    refuse_workbook_name(path)
+    may_replace = Path(path).is_file() and Path(path).read_bytes()[:15].lower() in (b"", b"<!doctype html>")
+    with open(path, "w" if may_replace else "x", encoding="utf-8") as file:
+        file.write(html)
+
+
 def frame_of(columns: Mapping[str, Sequence[Any]], ids: Sequence[Any], names: Sequence[Any]) -> Any:
     """A frame of pandas, which only this needs."""
     pandas = import_module("pandas")

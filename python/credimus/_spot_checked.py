@@ -3,7 +3,6 @@
 from array import array
 from collections.abc import Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any, Literal, NamedTuple
 
 import msgspec
@@ -11,7 +10,7 @@ import msgspec
 from ._arrays import Rows
 from ._connection import FilePath
 from ._figures import Figures
-from ._sample import REVIEW_MARK, Sample, ToReview, frame_of, refuse_workbook_name
+from ._sample import REVIEW_MARK, Sample, ToReview, frame_of, save_html
 
 DECIDED, UNSURE, UNBACKED, CHECKED, LEFT_OUT, REVIEWED = range(6)
 _Status = Literal["decided", "undecided", "checked", "left out", "reviewed"]
@@ -121,10 +120,7 @@ class SpotChecked(Rows[SpotCase]):
     def save_report(self, path: FilePath) -> None:
         """Write the report as one HTML file. Raises `FileExistsError` rather than replace a file of another kind."""
         self._need_report()
-        refuse_workbook_name(path)
-        may_replace = Path(path).is_file() and Path(path).read_bytes()[:15].lower() in (b"", b"<!doctype html>")
-        with open(path, "w" if may_replace else "x", encoding="utf-8") as file:
-            file.write(self._html)
+        save_html(path, self._html)
 
     def _need_report(self) -> None:
         if not self._html:

@@ -118,6 +118,7 @@ extern const struct command command_export;
 extern const struct command command_combine;
 extern const struct command command_overlap;
 extern const struct command command_fit;
+extern const struct command command_backtest;
 extern const struct command command_spot_check;
 extern const struct command command_close;
 extern const struct command command_retract;

@@ -8,6 +8,7 @@ const struct command *const commands[] = {
     &command_spot_check,
     &command_combine,
     &command_fit,
+    &command_backtest,
     /* every day */
     &command_import,
     &command_feed,

@@ -57,6 +57,7 @@ cmd_library_sources = files(
   # Follow a list.
   'follow/address_outlets.c', 'follow/allow_watch.c', 'follow/file_outlet.c', 'follow/follow.c', 'follow/hook.c',
   # Measure a jury's judges.
+  'ask/backtest.c', 'ask/record_report.c',
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_odds.c', 'fit/fit_odds_view.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Decide a batch of cases by a checked sample.
   'spot/spot_check.c', 'spot/spot_options.c', 'spot/spot_session.c',

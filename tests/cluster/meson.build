@@ -22,6 +22,7 @@ foreach name, arguments : {
   'anywhere': [],
   'api': [],
   'awaited': [],
+  'backtest': [],
   'index': [],
   'index_upkeep': [],
   'jury_care': [],
@@ -225,6 +226,8 @@ foreach part : ['settings', 'visitors', 'records', 'addresses', 'notifier']
 endforeach
 
 test('cluster real models', python, args: [files('test_models.py'), 'real'], env: cluster_environment, suite: 'cluster',
+  depends: credimus)
+test('cluster backtest streams', python, args: [files('test_backtest.py'), 'streams'], env: cluster_environment, suite: 'cluster',
   depends: credimus)
 test('cluster fit llmbar', python, args: [files('test_fit.py'), 'llmbar'], env: cluster_environment, suite: 'cluster',
   depends: credimus)

@@ -6,7 +6,7 @@ foreach name : ['verify', 'member', 'topics', 'follow', 'receipts', 'reports', '
 endforeach
 test('python claims', find_program('python3'), args: files('installed.py', 'test_claims.py'), env: claims_environment,
   suite: ['python', 'cluster'], depends: [claims, libcredimus])
-foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'doubts': 'pandas,pyarrow',
+foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'backtest': 'pandas,polars', 'doubts': 'pandas,pyarrow',
     'sklearn': 'lightgbm,pandas,scikit-learn,xgboost-cpu',
     'spot_check': 'pandas,polars,scikit-learn',
     'pickles': 'pandas,scikit-learn',

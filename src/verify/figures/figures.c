@@ -143,7 +143,7 @@ int credimus_spot_describe(const struct credimus_draw *draw, const struct credim
 int credimus_spot_describe_batch(const struct credimus_draw *draw, const struct credimus_spot_table *table,
                                  const struct credimus_spot_caption *caption, int format, char *text, size_t size,
                                  const char **fault) {
-    struct prose prose = {writer_of(text, size), format == CREDIMUS_SPOT_HTML};
+    struct prose prose = {writer_of(text, size), .is_html = format == CREDIMUS_SPOT_HTML};
     struct figures figures;
     struct figures_share accuracies[MEMBERS_MAX];
     char stamp[CREDIMUS_STAMP_SIZE];

@@ -1,8 +1,8 @@
-/* A spot check's figures (figures/figures.h) for somebody who has never heard of one: one file, with no script and nothing to fetch.
- * All styles are bound to its one element, so that a notebook can show that among its own. */
+/* A spot check's figures (figures/figures.h) for somebody who has never heard of one. */
 #include <math.h>
 
 #include "figures/figures.h"
+#include "figures/html.h"
 
 enum { HTML_NOTES_MAX = 100, HTML_ROW_BYTES_MAX = 700, HTML_STEPS = 1000 };
 _Static_assert((MEMBERS_MAX + 2 * HYPOTHESES_MAX + HTML_NOTES_MAX + 32) *
@@ -13,71 +13,7 @@ _Static_assert((MEMBERS_MAX + 2 * HYPOTHESES_MAX + HTML_NOTES_MAX + 32) *
 /* The frame of the curve. */
 enum { HTML_LEFT = 84, HTML_WIDTH = 690, HTML_TOP = 44, HTML_HEIGHT = 190 };
 
-static const char *const html_styles[] = {
-    "{--ink:#1d1c1a;--soft:#5d5a53;--rule:#e3dfd6;--wash:#f8f7f4;--good:#0d6e66;--open:#2d5aa8;--late:#8fb0e6;--idle:#cfcabf;--bad:#c8402f}",
-    "{max-width:820px;margin:0 auto;padding:32px 24px;background:#fff;color:var(--ink);print-color-adjust:exact}",
-    "{font:15px/1.55 system-ui,'Noto Sans',sans-serif;overflow-wrap:break-word}",
-    "h1{font:600 30px/1.25 Georgia,'Noto Serif',serif;margin:4px 0 12px}",
-    "h2{font-size:18px;margin:36px 0 8px;padding-top:20px;border-top:1px solid var(--rule);break-after:avoid}",
-    "p{margin:8px 0}",
-    ":is(small,.note,thead th){color:var(--soft);font-size:13px;font-weight:400}",
-    ".warning{background:#fbf0da;border-left:4px solid #c98a12;padding:10px 14px;margin:14px 0}",
-    ".tiles{display:flex;flex-wrap:wrap;gap:12px;margin:20px 0}",
-    ".tiles div{flex:1 1 190px;background:var(--wash);border-radius:10px;padding:14px 16px}",
-    ".tiles b{display:block;font-size:28px;font-weight:600}",
-    ".tiles small{display:block}",
-    ".key{display:flex;flex-wrap:wrap;gap:2px 20px;font-size:13px}",
-    ".key i{display:inline-block;width:10px;height:10px;border-radius:2px;margin-right:6px}",
-    ".wide{overflow-x:auto;margin:14px 0}",
-    ".caption b{color:var(--ink)}",
-    "table{width:100%;border-collapse:collapse;font-size:14px;font-variant-numeric:tabular-nums}",
-    ":is(td,th){padding:7px 0 7px 16px;border-bottom:1px solid var(--rule);text-align:right;white-space:nowrap}",
-    "th:first-child{padding-left:0;text-align:left;white-space:normal;overflow-wrap:anywhere;min-width:7em}",
-    "thead th{white-space:normal}",
-    ".plot{width:28%}",
-    "svg{display:block;width:100%;overflow:visible}",
-    "text{font-size:12px;fill:var(--soft)}",
-    "text.here{font-size:13px;font-weight:600;fill:var(--ink);stroke:#fff;stroke-width:4px;paint-order:stroke}",
-    "code{font-size:12px;overflow-wrap:anywhere}",
-};
-
-/* On a phone the curve shrinks, so its letters grow, and the tables do without their plots. */
-static const char html_narrow_styles[] =
-    "@media (max-width:600px){.spot-report{padding:16px 8px}.spot-report .plot{display:none}"
-    ".spot-report :is(td,th){padding-left:6px;font-size:12px;white-space:normal}.spot-report text{font-size:23px}.spot-report text.here{font-size:24px}}";
-
 /* Charts. */
-
-struct html_part {
-    const char *name, *colour;
-    uint32_t count;
-};
-
-static void html_put_stack(struct prose *prose, const struct html_part *parts, size_t count, int height) {
-    uint32_t whole = 0, before = 0;
-    for (size_t i = 0; i < count; i++) whole += parts[i].count;
-    prose_put(prose, "<svg height='%d' style='height:%dpx' aria-hidden='true'>", height, height);
-    for (size_t i = 0; i < count; before += parts[i++].count)
-        prose_put(prose, "<rect x='%.2f%%' width='%.2f%%' height='100%%' fill='var(--%s)'/>",
-                  100 * figures_ratio(before, whole), 100 * figures_ratio(parts[i].count, whole), parts[i].colour);
-    prose_put(prose, "</svg>");
-}
-
-static void html_put_key(struct prose *prose, const struct html_part *parts, size_t count) {
-    prose_put(prose, "<p class='key'>");
-    for (size_t i = 0; i < count; i++)
-        if (parts[i].count > 0)
-            prose_put(prose, "<span><i style='background:var(--%s)'></i>%u %s</span>", parts[i].colour,
-                      parts[i].count, parts[i].name);
-    prose_put(prose, "</p>\n");
-}
-
-static void html_put_percent(struct prose *prose, const char *tag, uint32_t part, uint32_t whole) {
-    if (whole > 0)
-        prose_put(prose, "<%s>%.1f&nbsp;%%</%s>", tag, 100 * figures_ratio(part, whole), tag);
-    else
-        prose_put(prose, "<%s>&ndash;</%s>", tag, tag);
-}
 
 /* The whole tens of percents between which a table's intervals lie. It begins reversed. */
 struct html_axis {
@@ -386,20 +322,12 @@ static void html_put_method(struct prose *prose, const struct figures *figures) 
 }
 
 void figures_put_html(struct prose *prose, const struct figures *figures) {
-    prose_put(
-        prose,
-        "<!doctype html>\n<html lang='en'><meta charset='utf-8'><meta name='viewport' content='width=device-width,initial-scale=1'>\n"
-        "<title>Spot check of ");
+    html_put_start(prose);
     if (figures->caption.name != NULL)
-        prose_put(prose, "%s</title>\n<style>\n", figures->caption.name);
+        prose_put(prose, "Spot check of %s", figures->caption.name);
     else
-        prose_put(prose, "%u cases</title>\n<style>\n", figures->check->cases);
-    for (size_t i = 0; i < sizeof html_styles / sizeof *html_styles; i++) {
-        writer_put_text(&prose->writer, ".spot-report ");
-        writer_put_text(&prose->writer, html_styles[i]);
-    }
-    writer_put_text(&prose->writer, html_narrow_styles);
-    prose_put(prose, "\n</style>\n<main class='spot-report'>\n");
+        prose_put(prose, "Spot check of %u cases", figures->check->cases);
+    html_put_styles(prose);
     html_put_summary(prose, figures);
     html_put_promise(prose, figures);
     html_put_curve(prose, figures);

@@ -10,11 +10,14 @@ enum { PROSE_TEXT_BYTES_MAX = 1200 };
 
 struct prose {
     struct writer writer;
-    bool is_html; /* otherwise JSON */
+    bool is_html;  /* otherwise JSON */
+    bool is_plain; /* neither: only control characters are replaced */
 };
 
-/* The format has %s; %d and %.Nf, which are not negative; %u, with commas between the thousands; and %%. An apostrophe in it stands
+/* The format has %s and %.*s; %d and %.Nf, which are not negative; %u and %ju, with commas between the thousands; and %%. An apostrophe in it stands
  * for the double quote of the syntax, and a backtick for one within a sentence. */
 void prose_put(struct prose *prose, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* The arguments of %.*s. */
+#define PROSE_SLICE(slice) (int)(slice).bytes, (const char *)(slice).data
 
 #endif

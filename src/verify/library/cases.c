@@ -1,6 +1,7 @@
 #include "library/cases.h"
 
 #include "base/check.h"
+#include "library/track_counts.h"
 
 _Static_assert(CREDIMUS_POSITION_SIZE == DOCKET_POSITION_BYTES, "any position fits");
 _Static_assert(CREDIMUS_TRACK_HYPOTHESES_MAX == TRACK_HYPOTHESES_MAX &&
@@ -64,11 +65,7 @@ void library_fill_track(struct credimus_track *track, const struct verify_result
     track->answer_within_us = terms->answer_within_us;
     track->since_height = record->since_height;
     track->since_us = record->since_us;
-    for (uint32_t h = 0; h < record->hypotheses_count; h++) {
-        const struct track_counts *of = &record->of[h];
-        track->of[h] = (struct credimus_track_counts){of->answered, of->wrong,     of->right, of->mistaken,
-                                                      of->overdue,  of->forfeited, of->credit};
-    }
+    for (uint32_t h = 0; h < record->hypotheses_count; h++) track->of[h] = library_track_counts(&record->of[h]);
     memcpy(track->checker, terms->checker.data, terms->checker.bytes);
     struct writer text = writer_of(track->text, TRACK_WORDS_BYTES_MAX);
     const struct track_words words = verify_track_words(belief, &result->track);

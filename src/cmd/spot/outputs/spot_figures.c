@@ -38,7 +38,7 @@ void spot_count_figures(struct spot_outputs *outputs) {
 char *spot_render(struct spot_outputs *outputs, void (*put)(struct prose *prose, const struct figures *figures)) {
     const size_t members = outputs->votes->all.members_count,
                  bytes = CREDIMUS_SPOT_TEXT_SIZE * (1 + members / MEMBERS_MAX);
-    struct prose prose = {writer_of(malloc(bytes), bytes), put == figures_put_html};
+    struct prose prose = {writer_of(malloc(bytes), bytes), .is_html = put == figures_put_html};
     if (outputs->accuracies == NULL) outputs->accuracies = calloc(members, sizeof *outputs->accuracies);
     CHECK(prose.writer.data != NULL && outputs->accuracies != NULL);
     if (put != figures_put_warnings) figures_complete(&outputs->figures, outputs->accuracies);

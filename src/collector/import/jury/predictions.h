@@ -42,6 +42,8 @@ enum status predictions_place_case(struct predictions *predictions, struct slice
                                    size_t *ret_at, struct blame *ret_blame) MUST_USE;
 enum status predictions_add_judge(struct predictions *predictions, struct slice name, uint64_t line,
                                   struct blame *ret_blame) MUST_USE;
+/* For the short path: gives each row's first vote the value of its subject, if that is there yet. Files in one order need no hashing. */
+void predictions_find_places(const struct dictionary *subjects, struct short_vote *votes, size_t rows, uint32_t each);
 /* Refuses what a member would. */
 enum status predictions_check_subject(struct slice subject, uint64_t line, struct blame *ret_blame) MUST_USE;
 

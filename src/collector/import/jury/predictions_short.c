@@ -6,13 +6,11 @@
 /* Rows whose cells are fetched ahead. */
 enum { PREDICTIONS_AHEAD = 12 };
 
-/* Gives each row's first vote the place of its case, from 1, if there is one yet. Files in one order need no hashing. */
-static void predictions_find_cases(const struct predictions_work *work, struct short_vote *votes, size_t rows,
-                                   uint32_t each) {
-    const struct dictionary *subjects = &work->predictions->subjects;
+void predictions_find_places(const struct dictionary *subjects, struct short_vote *votes, size_t rows,
+                             uint32_t each) {
     const struct dictionary_entry *entry = NULL, *entries[DICTIONARY_BATCH_MAX];
     struct slice texts[DICTIONARY_BATCH_MAX];
-    for (size_t row = 0; row < rows && work->earlier_cases > 0;) {
+    for (size_t row = 0; row < rows;) {
         entry = dictionary_next(subjects, entry);
         if (entry != NULL && slice_equal(dictionary_text(entry), votes[row * each].subject)) {
             votes[row++ * each].place = entry->value;
@@ -44,7 +42,8 @@ static void predictions_prepare(const void *context, struct short_vote *votes, s
                                           0)
                             .gap;
     }
-    predictions_find_cases(context, votes, rows, each);
+    const struct predictions_work *work = context;
+    if (work->earlier_cases > 0) predictions_find_places(&work->predictions->subjects, votes, rows, each);
 }
 
 /* Places the first rows, by whichever path they will be taken. */

@@ -1,4 +1,4 @@
-/* A topic of the kind "question" is fed by two kinds of file (credimus-tables(5), "Log-likelihoods and answers"). `import`, `answer` and
+/* A topic of the kind "question" is fed by two kinds of file (credimus-tables(5), "Files for a topic of questions"). `import`, `answer` and
  * `backtest` all read them here, with the readers of predictions. Run this in the confined child. */
 #ifndef IMPORT_TRACK_FILES_H
 #define IMPORT_TRACK_FILES_H

@@ -58,6 +58,7 @@ void account_of_reports(const struct reports *reports, const struct model *model
 
 void account_of_evidence(const struct upload_reading *reading, struct import_account *ret_account) {
     *ret_account = (struct import_account){.noun = reading->readings > 0    ? "readings"
+                                                   : reading->is_tracked    ? "reports"
                                                    : reading->topic != NULL ? "votes"
                                                                             : "rows",
                                            .hypothesis = "the first hypothesis",

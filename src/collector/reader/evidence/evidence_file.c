@@ -809,6 +809,13 @@ json_t *upload_find_classes(const struct slice *texts, size_t count, const struc
     return classes != NULL ? classes : json_pack("[ss]", "pass", "fail");
 }
 
+json_t *upload_find_hypotheses(struct slice text, const struct guide *guide, bool *ret_are_unmarked) {
+    struct classes classes = {.headed = json_array(), .wants_logliks = true};
+    if (text.bytes > 0) (void)evidence_guess_as(text, guide, EVIDENCE_VOTES, true, &classes);
+    *ret_are_unmarked = classes.are_unmarked;
+    return classes.headed;
+}
+
 bool upload_is_broken(struct slice text) {
     struct blame unused;
     if (text.bytes == 0 || sniff_format(text) != SNIFFED_TABLE) return false;

@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "arrays/logliks.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "reader/evidence/row_work.h"
@@ -162,6 +163,52 @@ __attribute__((noinline)) static bool short_read_vote(const struct short_path *p
     return desk->memory.ruled_out == path->ruled_out;
 }
 
+/* A question's report. */
+__attribute__((always_inline)) static inline bool short_read_steps(const struct short_desk *desk,
+                                                                   const uint8_t *columns, uint32_t classes,
+                                                                   struct short_vote *ret_vote) {
+    double nats[TRACK_HYPOTHESES_MAX];
+    if (!score_read_all(desk->record.values, columns, classes, desk->row.has_decimal_comma, nats)) return false;
+    ret_vote->vote = (int8_t)prediction_likeliest(nats, classes);
+    return logliks_to_steps(nats, classes, ret_vote->steps);
+}
+
+/* A question's answer, by the very name of a hypothesis. */
+static bool short_read_answer(const struct short_desk *desk, struct short_vote *ret_vote) {
+    const struct vote_layout *layout = &desk->row.layout;
+    const struct slice word = desk->record.values[row_answer_column(&desk->row)];
+    uint32_t truth = 0;
+    while (truth < layout->count && !slice_equal(word, layout->names[truth])) truth++;
+    ret_vote->vote = ret_vote->truth = (int8_t)truth;
+    return truth < layout->count;
+}
+
+/* Whether the row's other cells, such as a remark with a marking, leave it as it is. */
+__attribute__((noinline)) static bool short_means_no_more(struct short_desk *desk, uint32_t spread) {
+    struct row_work work = {.row = &desk->row,
+                            .reading = &desk->reading,
+                            .blame = &desk->blame,
+                            .joined = desk->joined,
+                            .spread = spread};
+    return row_take_meaning(&work) == STATUS_OK && work.meaning.omission == OMISSION_NONE &&
+           work.meaning.marking == MARKING_GREEN;
+}
+
+static bool short_read_tracked(const struct short_path *path, struct short_desk *desk, struct short_vote *ret_votes) {
+    const uint32_t *places = desk->row.layout.places, classes = desk->row.layout.count;
+    const struct slice *values = desk->record.values;
+    for (size_t i = 0; i < path->each; i++) {
+        const uint8_t *columns = &path->columns[i * classes];
+        const bool is_read = desk->reading.wants_answers ? short_read_answer(desk, &ret_votes[i])
+                             : classes == 2              ? short_read_steps(desk, columns, 2, &ret_votes[i])
+                                                         : short_read_steps(desk, columns, classes, &ret_votes[i]);
+        if (!is_read || (desk->row.layout.has_meanings && !short_means_no_more(desk, path->spreads[i]))) return false;
+        ret_votes[i].subject = values[places[COLUMN_SUBJECT]];
+        ret_votes[i].judge = places[COLUMN_SOURCE] != LAYOUT_NONE ? values[places[COLUMN_SOURCE]] : path->judges[i];
+    }
+    return true;
+}
+
 static bool short_read_row(const struct short_path *path, struct short_desk *desk, struct short_vote *ret_votes) {
     const uint32_t *places = desk->row.layout.places, classes = desk->row.layout.count;
     const struct slice *values = desk->record.values;
@@ -213,8 +260,9 @@ static void short_read_piece(void *context, size_t index) {
         bool is_ascii;
         const size_t bytes = plain_line_split(path->sheet, at, desk.record.values, &is_ascii);
         if (piece.count == piece.capacity) short_grow(&piece, path->each);
+        struct short_vote *votes = piece.votes + piece.count * path->each;
         if (bytes > 0 && short_has_plain_names(&desk, is_ascii) &&
-            short_read_row(path, &desk, piece.votes + piece.count * path->each))
+            (desk.reading.is_tracked ? short_read_tracked(path, &desk, votes) : short_read_row(path, &desk, votes)))
             piece.lines[piece.count++] = (struct short_line){at, at + bytes};
         at = bytes > 0 ? at + bytes : short_next_line(at, end);
     }
@@ -294,6 +342,12 @@ void short_path_run(struct short_path *path) {
     }
 }
 
+/* A question's numbers are logarithms, and its answers are one column that no rule renames. */
+static bool short_fits_tracked(const struct evidence_row *row, const struct upload_reading *reading) {
+    if (!reading->wants_answers) return row->layout.shape == LAYOUT_COLUMNS && row->layout.scale >= SCALE_LOGARITHMS;
+    return row_answer_column(row) != LAYOUT_NONE && row->spreads <= 1 && reading->guide->maps.count == 0;
+}
+
 /* Each name is one cell or heading, and no date is read, since zones are the whole process's. */
 static bool short_fits(const struct evidence_row *row, const struct upload_reading *reading) {
     const uint32_t *places = row->layout.places;
@@ -317,7 +371,7 @@ static bool short_has_plain_labels(const struct evidence_row *row) {
 }
 
 struct short_path *short_path_open(struct evidence_row *row, struct upload_reading *reading, struct sheet *sheet) {
-    if (!short_fits(row, reading)) return NULL;
+    if (!short_fits(row, reading) || (reading->is_tracked && !short_fits_tracked(row, reading))) return NULL;
     struct short_path *path = malloc(sizeof *path);
     CHECK(path != NULL);
     *path = (struct short_path){
@@ -336,7 +390,7 @@ struct short_path *short_path_open(struct evidence_row *row, struct upload_readi
         if (!row->has[COLUMN_SOURCE] && (row_judge(row, i).bytes > 0 || row->spreads > 1))
             path->judges[path->each] =
                 row_name(&(struct row_work){.row = row, .reading = reading, .spread = i}, COLUMN_SOURCE).value;
-        for (uint32_t k = i; k < row->record->count && path->has_bare_scores; k++)
+        for (uint32_t k = i; k < row->record->count && (path->has_bare_scores || upload_takes_logliks(reading)); k++)
             if (layout->leaders[k] == i) path->columns[path->each * layout->count + layout->classes[k]] = (uint8_t)k;
         path->spreads[path->each++] = i;
     }

@@ -8,6 +8,7 @@
 #define READER_SHORT_PATH_H
 
 #include "reader/evidence/prediction.h"
+#include "wire/questions/track_record.h"
 
 /* A piece and its votes fit a core's cache. */
 enum { SHORT_PIECE_BYTES = 1 << 16 };
@@ -19,7 +20,12 @@ struct short_vote {
     uint32_t digest;    /* tells a repeated row from a different one; never 0 */
     int8_t vote, truth; /* negative: none */
     uint8_t form;
-    double best, second; /* the two highest scores, or the confidence */
+    union {
+        struct {
+            double best, second; /* the two highest scores, or the confidence */
+        };
+        uint8_t steps[TRACK_HYPOTHESES_MAX]; /* instead, and without a digest, of a question's log-likelihoods */
+    };
     /* The receiver's. */
     double gap;
     uint32_t place;

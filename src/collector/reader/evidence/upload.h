@@ -149,6 +149,9 @@ json_t *upload_guess_topic(struct slice text, const struct guide *guide);
 /* The classes that these files of votes or answers name between them, as an array. The order of files, rows and columns makes
  * no difference. Without any it is pass and fail, and reading the files will say what they lack. */
 json_t *upload_find_classes(const struct slice *texts, size_t count, const struct guide *guide);
+/* The hypotheses that a file has a column of log-likelihoods for, as an array in the order of those. It may be empty. Unless
+ * the headings say what they are, all columns of numbers are taken. */
+json_t *upload_find_hypotheses(struct slice text, const struct guide *guide, bool *ret_are_unmarked);
 /* Whether it is a table with too many fields, or with a quote that is never closed. */
 bool upload_is_broken(struct slice text);
 /* Appends one object as a line that stands for the file's line `line`. */

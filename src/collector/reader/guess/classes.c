@@ -254,8 +254,27 @@ static bool classes_agree(const json_t *headed, const struct survey *survey, boo
     return has_same || !has_words;
 }
 
+/* Columns that are called log-likelihoods, or else all unnamed ones of numbers. */
+static void classes_add_logliks(struct classes *classes, const struct survey *survey, const struct guide *guide) {
+    for (int pass = 0; pass < 2 && json_array_size(classes->headed) == 0; pass++) {
+        classes->are_unmarked = pass > 0;
+        for (const struct survey_column *column = survey->columns; column < survey->columns + survey->count;
+             column++) {
+            const struct heading heading = heading_of_class(column->name);
+            const bool is_unnamed = column->scores > 0 && (heading.is_marked || column->kind == HEADING_OTHER);
+            if (column->role == COLUMN_REMARK && heading.word.bytes > 0 &&
+                (pass == 0 ? heading.scale != SCALE_UNKNOWN : is_unnamed))
+                classes_add_word(classes->headed, guide_map(guide, (struct column){0}, heading.word));
+        }
+    }
+}
+
 bool classes_add_headings(struct classes *classes, const struct survey *survey, const struct guide *guide,
                           bool is_sure) {
+    if (classes->wants_logliks) {
+        classes_add_logliks(classes, survey, guide);
+        return true;
+    }
     for (enum classes_sign sign = 0; sign < CLASSES_SIGNS && survey->form == NULL; sign++) {
         json_t *words = classes_by_sign(survey, guide, sign, is_sure);
         if (words == NULL) continue;

@@ -12,8 +12,10 @@ struct classes {
     json_t *numbered; /* by columns of numbers that are no valid scores: the last resort, so that a row can say why */
     bool is_open;     /* there are numbers for a first hypothesis that has no name */
     bool has_shares;  /* the same for a 1 */
-    bool keeps_digits; /* may be set, as in the guide */
-    bool is_signed;    /* -1 is a known answer, and so no abstention */
+    bool keeps_digits;  /* may be set, as in the guide */
+    bool wants_logliks; /* may be set: only `headed` is filled, from a question's log-likelihoods */
+    bool are_unmarked;  /* then: no heading says that they are */
+    bool is_signed;     /* -1 is a known answer, and so no abstention */
 };
 
 /* Returns whether the file has a column for each class. `is_sure`: it is known to hold votes. */

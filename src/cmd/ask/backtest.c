@@ -1,0 +1,273 @@
+/* `backtest`: what sensors would get in a topic of questions, from files and without a group. The confined child reads the files, runs the
+ * members' rule and writes the table. It hands the record to the parent as JSON, from which that writes the report. */
+#include "arrays/backtest.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "cmd/ask/record_report.h"
+#include "cmd/client/evidence.h"
+#include "cmd/confined/confined.h"
+#include "cmd/import/engine.h"
+#include "cmd/import/guide_options.h"
+#include "cmd/spot/spot_options.h"
+#include "cmd/terminal/output.h"
+#include "cmd/terminal/screen.h"
+#include "figures/track_report.h"
+#include "import/questions/logbook.h"
+#include "publish/case_table.h"
+#include "publish/track_json.h"
+#include "reader/evidence/vote.h"
+#include "text/scan.h"
+#include "text/stream.h"
+
+enum {
+    BACKTEST_ANSWERS,
+    BACKTEST_ONE_IN,
+    BACKTEST_ANSWER_EVERY,
+    BACKTEST_WAITING_MAX,
+    BACKTEST_CHECK_ONE_IN,
+    BACKTEST_HYPOTHESES,
+    BACKTEST_OUTPUT,
+    BACKTEST_REPORT,
+    BACKTEST_GUIDE,
+};
+
+static const struct option_spec backtest_options[] = {
+    {"answers", "FILE", "what was true of each question; \"?\" if nobody knows", 0},
+    {"one-in", "K", "at most 1 in K of the questions with each truth may get a wrong verdict (default 20)", 0},
+    {"answer-every", "N", "the answers come after every N questions (default 100)", 0},
+    {"waiting-max", "N", "no verdict while N verdicts await their answers (default 1000)", 0},
+    {"check-one-in", "S", "only one question in S is drawn to be answered (default 1)", 0},
+    {"hypotheses", "A,B,...", "the hypotheses (default: the first file's columns)", 0},
+    {"output", "FILE", "write each question's verdict, as CSV", 'o'},
+    {"report", "FILE", "write a report with plots, as HTML", 0},
+    GUIDE_OPTION_SPECS,
+    {"scores", "SCALE", "what the numbers are: logarithms (default), probabilities or percentages", 0},
+    {0},
+};
+
+struct backtest_job {
+    struct logbook logbook;
+    struct credimus_backtest_record record;
+    int8_t *verdicts;
+    uint8_t *reasons;
+    struct slice hypotheses[TRACK_HYPOTHESES_MAX], names[MEMBERS_MAX];
+};
+
+/* The table. */
+
+/* A row is its subject and one of a few endings, which are written once. */
+static struct slice backtest_ending(const struct backtest_job *job, size_t at, struct slice *endings) {
+    enum { TRUTHS = TRACK_HYPOTHESES_MAX - CREDIMUS_BACKTEST_UNKNOWN };
+    const int8_t verdict = job->verdicts[at], truth = job->logbook.truths[at];
+    const enum track_reason reason = job->reasons[at];
+    const int fate = verdict >= 0 ? TRACK_REASONS + verdict : (int)reason;
+    struct slice *ending = &endings[fate * TRUTHS + truth - CREDIMUS_BACKTEST_UNKNOWN];
+    char *text;
+    if (ending->bytes > 0) return *ending;
+    FILE *out = stream_open(&text, &ending->bytes);
+    (void)fputs(verdict >= 0 ? ",decided," : ",undecided,", out);
+    if (verdict >= 0) case_table_put_cell(out, job->hypotheses[verdict]);
+    (void)fprintf(out, ",%s,%s", verdict >= 0 ? "" : track_reason_name(reason),
+                  truth == CREDIMUS_BACKTEST_UNKNOWN ? "?" : "");
+    if (truth >= 0) case_table_put_cell(out, job->hypotheses[truth]);
+    (void)fputc('\n', out);
+    MUST(fclose(out));
+    ending->data = (const uint8_t *)text;
+    return *ending;
+}
+
+static int backtest_write_table(const struct invocation *invocation, const struct backtest_job *job) {
+    enum { ENDINGS = (TRACK_REASONS + TRACK_HYPOTHESES_MAX) * (TRACK_HYPOTHESES_MAX - CREDIMUS_BACKTEST_UNKNOWN) };
+    struct slice endings[ENDINGS] = {0};
+    char *text;
+    size_t bytes;
+    FILE *out = stream_open(&text, &bytes);
+    (void)fputs("subject,status,outcome,reason,truth\n", out);
+    for (size_t at = 0; at < job->logbook.questions; at++) {
+        const struct slice ending = backtest_ending(job, at, endings);
+        case_table_put_cell(out, logbook_subject(&job->logbook, at));
+        (void)fwrite_unlocked(ending.data, 1, ending.bytes, out);
+    }
+    MUST(fclose(out));
+    const int code =
+        confined_write(invocation, option_text(invocation, BACKTEST_OUTPUT, NULL), slice_of(text, bytes));
+    for (size_t i = 0; i < ENDINGS; i++) free((void *)(uintptr_t)endings[i].data);
+    free(text);
+    return code;
+}
+
+/* The record. */
+
+static void backtest_put_json(struct text *json, const struct backtest_job *job) {
+    const struct credimus_backtest_record *record = &job->record;
+    const struct track_view view = backtest_view(record, job->hypotheses, job->names);
+    char remarks[BACKTEST_REMARKS_BYTES_MAX];
+    struct prose prose = {writer_of(remarks, sizeof remarks), .is_plain = true};
+    text_format(json,
+                "{\"questions\": %zu, \"decided\": %ju, \"unanswered\": %ju, \"unknown\": %ju, "
+                "\"terms\": {\"answer_every\": %u, \"waiting_max\": %u, \"check_one_in\": %u}, \"reasons\": {",
+                record->terms.questions, record->reasons[REASON_NONE], record->unanswered, record->unknown,
+                record->terms.answer_every, record->terms.waiting_max, record->terms.check_one_in);
+    for (enum track_reason reason = REASON_NO_QUORUM; reason < TRACK_REASONS; reason++)
+        text_format(json, "\"%s\": %ju%s", track_reason_name(reason), record->reasons[reason],
+                    reason + 1 < TRACK_REASONS ? ", " : "}, \"remarks\": [");
+    backtest_put_remarks(&prose, record, &view);
+    for (struct slice rest = writer_slice(&prose.writer); rest.bytes > 0;) {
+        text_put_string(json, scan_line(&rest));
+        text_put_text(json, rest.bytes > 0 ? ", " : "], ");
+    }
+    track_json_put(json, &view);
+    text_put_text(json, "}");
+    CHECK(!json->failed);
+}
+
+static void backtest_print(const struct backtest_job *job) {
+    const char *hypotheses[TRACK_HYPOTHESES_MAX];
+    char *text = malloc(CREDIMUS_BACKTEST_TEXT_SIZE), *rest = text;
+    CHECK(text != NULL);
+    for (uint32_t h = 0; h < job->record.terms.hypotheses; h++) hypotheses[h] = (const char *)job->hypotheses[h].data;
+    MUST(credimus_backtest_describe(&job->record, hypotheses, (const char *const *)job->logbook.names,
+                                    CREDIMUS_BACKTEST_TEXT, text, CREDIMUS_BACKTEST_TEXT_SIZE, NULL));
+    for (char *line; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0';) {
+        screen_clean(line);
+        screen_print_wrapped(stdout, line, 0, screen_width() > 0 ? screen_width() : SIZE_MAX);
+    }
+    free(text);
+}
+
+/* The child. */
+
+static int backtest_take_terms(const struct invocation *invocation, struct credimus_backtest *ret_terms) {
+    const struct {
+        uint32_t option;
+        uint64_t low, high;
+        uint32_t *term;
+    } numbers[] = {{BACKTEST_ONE_IN, ONE_IN_MIN, ONE_IN_MAX, &ret_terms->one_in},
+                   {BACKTEST_ANSWER_EVERY, 1, UINT32_MAX, &ret_terms->answer_every},
+                   {BACKTEST_WAITING_MAX, 1, TRACK_WAITING_MAX, &ret_terms->waiting_max},
+                   {BACKTEST_CHECK_ONE_IN, 1, TRACK_CHECK_ONE_IN_MAX, &ret_terms->check_one_in}};
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
+        uint64_t number;
+        const int code = option_number(invocation, numbers[i].option, numbers[i].low, numbers[i].high, 0, &number);
+        if (code != COMMAND_DONE) return code;
+        *numbers[i].term = (uint32_t)number;
+    }
+    return COMMAND_DONE;
+}
+
+static void backtest_replay(struct backtest_job *job, struct credimus_backtest terms) {
+    struct logbook *logbook = &job->logbook;
+    terms.questions = logbook->questions;
+    terms.sensors = logbook->count;
+    terms.hypotheses = (uint32_t)json_array_size(logbook->hypotheses);
+    terms.reports = (const uint8_t *const *)logbook->reports;
+    terms.truths = logbook->truths;
+    job->verdicts = malloc(logbook->questions);
+    job->reasons = malloc(logbook->questions);
+    CHECK(job->verdicts != NULL && job->reasons != NULL);
+    MUST(credimus_backtest_run(&terms, job->verdicts, job->reasons, &job->record, sizeof job->record, NULL));
+    for (uint32_t h = 0; h < terms.hypotheses; h++) job->hypotheses[h] = vote_hypothesis(logbook->hypotheses, h);
+    for (uint32_t m = 0; m < terms.sensors; m++) {
+        screen_clean(logbook->names[m]);
+        job->names[m] = slice_of_text(logbook->names[m]);
+    }
+}
+
+static int backtest_conclude(const struct invocation *invocation, const struct backtest_job *job) {
+    struct text json = {0};
+    const int code = option_given(invocation, BACKTEST_OUTPUT) ? backtest_write_table(invocation, job) : COMMAND_DONE;
+    if (code != COMMAND_DONE) return code;
+    if (!invocation->json) backtest_print(job);
+    backtest_put_json(&json, job);
+    confined_tell(CONFINED_RESULT, slice_of(json.data, json.bytes), (struct slice){0});
+    text_free(&json);
+    return COMMAND_DONE;
+}
+
+static int backtest_work(const struct invocation *invocation) {
+    struct credimus_backtest terms = {0};
+    struct engine_run run;
+    engine_begin(invocation, &run);
+    run.importer.reads_workbooks = true;
+    int code = backtest_take_terms(invocation, &terms);
+    if (code == COMMAND_DONE) code = guide_options_read(invocation, BACKTEST_GUIDE, &run.importer.guide);
+    if (code != COMMAND_DONE) return code;
+    struct backtest_job *job = calloc(1, sizeof *job);
+    CHECK(job != NULL);
+    job->logbook.hypotheses = evidence_list(option_text(invocation, BACKTEST_HYPOTHESES, NULL), ',');
+    code = engine_exit(&run, logbook_load(&run.importer, invocation->arguments, invocation->arguments_count,
+                                          option_text(invocation, BACKTEST_ANSWERS, NULL), &job->logbook));
+    if (code == COMMAND_DONE) {
+        backtest_replay(job, terms);
+        code = backtest_conclude(invocation, job);
+    }
+    logbook_free(&job->logbook);
+    free(job->verdicts);
+    free(job->reasons);
+    free(job);
+    return code;
+}
+
+/* The parent. */
+
+static int backtest_check_paths(const struct invocation *invocation) {
+    const char *answers = option_text(invocation, BACKTEST_ANSWERS, NULL);
+    const char *outputs[] = {option_text(invocation, BACKTEST_OUTPUT, NULL),
+                             option_text(invocation, BACKTEST_REPORT, NULL)};
+    if (answers == NULL) return command_misuse(invocation, "give the file of what was true with --answers FILE");
+    for (uint32_t i = 0; i < invocation->arguments_count; i++)
+        for (uint32_t before = 0; before < i; before++)
+            if (spot_is_same_file(invocation->arguments[i], invocation->arguments[before]))
+                return command_misuse(invocation, "file %u is given twice, and would count as two sensors",
+                                      before + 1);
+    for (size_t k = 0; k < sizeof outputs / sizeof *outputs; k++) {
+        bool is_read = spot_is_same_file(outputs[k], answers);
+        for (uint32_t i = 0; i < invocation->arguments_count; i++)
+            is_read |= spot_is_same_file(outputs[k], invocation->arguments[i]);
+        if (is_read)
+            return command_misuse(invocation, "%s is among the files to read; give the output another name",
+                                  outputs[k]);
+        if (outputs[k] != NULL && output_check_name(invocation, outputs[k]) != COMMAND_DONE) return COMMAND_USAGE;
+    }
+    return spot_is_same_file(outputs[0], outputs[1])
+               ? command_misuse(invocation, "%s would be written twice; give --report another name", outputs[1])
+               : COMMAND_DONE;
+}
+
+static int backtest_run(const struct invocation *invocation) {
+    const char *report = option_text(invocation, BACKTEST_REPORT, NULL);
+    struct confined_job job = confined_job_of(invocation);
+    int code = backtest_check_paths(invocation);
+    if (code != COMMAND_DONE) return code;
+    for (uint32_t i = 0; i < invocation->arguments_count; i++) confined_add(&job, invocation->arguments[i]);
+    confined_add(&job, option_text(invocation, BACKTEST_ANSWERS, NULL));
+    job.output = option_text(invocation, BACKTEST_OUTPUT, NULL);
+    code = confined_run(&job, backtest_work);
+    if (confined_is_child()) return code;
+    json_t *record =
+        job.result.data != NULL ? json_loadb((const char *)job.result.data, job.result.bytes, 0, NULL) : NULL;
+    if (code == COMMAND_DONE && report != NULL) code = record_report_write(invocation, report, record);
+    if (code == COMMAND_DONE && invocation->json && record != NULL)
+        command_print_kept_json(record, JSON_REAL_PRECISION(15));
+    json_decref(record);
+    free(job.result.data);
+    return code;
+}
+
+const struct command command_backtest = {
+    .name = "backtest",
+    .arguments = "FILE...",
+    .help = "Show which verdicts your sensors would get in a topic of questions",
+    .more =
+        "Each FILE has one sensor's log-likelihoods: a row for each question, in the order of time, and a column for each hypothesis. "
+        "It needs no group, and runs the rule that members run. A missing row is silence, and a missing answer becomes overdue.",
+    .options = backtest_options,
+    .arguments_min = 1,
+    .arguments_max = MEMBERS_MAX,
+    .json = true,
+    .confines = true,
+    .run = backtest_run,
+};

@@ -1,0 +1,13 @@
+/* The public form of a track record's counts, for a certificate and for a backtest. */
+#ifndef LIBRARY_TRACK_COUNTS_H
+#define LIBRARY_TRACK_COUNTS_H
+
+#include "credimus/track.h"
+#include "wire/questions/track_record.h"
+
+static inline struct credimus_track_counts library_track_counts(const struct track_counts *of) {
+    return (struct credimus_track_counts){of->answered, of->wrong,     of->right, of->mistaken,
+                                          of->overdue,  of->forfeited, of->credit};
+}
+
+#endif

@@ -1,0 +1,326 @@
+"""credimus backtest: its verdicts against a plain model of the rule, and what it makes of users' files.
+
+usage: test_backtest.py [streams]
+
+With `streams`, the sensors are public ones. STREAMS names a folder of NAME.csv.xz, with the columns `subject`, `truth`
+and SENSOR:HYPOTHESIS. It prints the table of docs/trust/evaluation.md.
+"""
+
+import csv
+import json
+import lzma
+import math
+import os
+import random
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import skips
+
+BINARY = os.path.abspath(os.environ.get("CREDIMUS", "build/credimus"))
+OFFICE = Path(__file__).resolve().parents[2] / "examples" / "sensors"
+Report = Sequence[float] | None
+
+
+class Stream(NamedTuple):
+    """A truth is a hypothesis, "?" or None."""
+
+    names: list[str]
+    questions: list[list[Report]]
+    truths: list[str | None]
+
+
+class Model:
+    """docs/trust/belief.md, "Track records", in floating point."""
+
+    def __init__(self, sensors: int, count: int) -> None:
+        self.liars, self.every = (sensors - 1) // 3, range(count)
+        self.weights, self.thresholds = [0.25] * sensors, [2.0] * count
+        self.answered, self.wrong, self.credit = [0] * count, [0] * count, [0] * count
+
+    def lead(self, rows: list[list[float]], a: int, b: int) -> float:
+        terms = sorted((w * (row[a] - row[b]) for w, row in zip(self.weights, rows, strict=True)), reverse=True)
+        return sum(terms) - sum(max(0, term) for term in terms[: self.liars])
+
+    def call(self, rows: list[list[float]]) -> int | None:
+        clears = (a for a in self.every if all(self.lead(rows, a, b) > self.thresholds[b] for b in self.every if b != a))
+        return next(clears, None)
+
+    def verdict(self, call: int | None) -> int | None:
+        is_within = all(20 * self.wrong[b] <= self.answered[b] for b in self.every if b != call)
+        return call if call is not None and self.credit[call] >= 50 and is_within else None
+
+    def answer(self, rows: list[list[float]], call: int | None, verdict: int | None, truth: int) -> None:
+        if call is not None:
+            self.credit[call] = min(100, max(0, self.credit[call] + (1 if call == truth else -4)))
+        self.answered[truth] += 1
+        self.wrong[truth] += verdict not in (None, truth)
+        allowed = min(1, (sum(self.answered) - self.answered[truth] + 1) / self.answered[truth]) / 20
+        rise = (self.call(rows) not in (None, truth)) / 4
+        self.thresholds[truth] = max(0, self.thresholds[truth] + rise - 3 / 16 * allowed)
+        doubts = [math.exp(-self.lead(rows, truth, b)) for b in self.every]
+        for i, row in enumerate(rows):
+            gain = row[truth] - sum(d * x for d, x in zip(doubts, row, strict=True)) / sum(doubts)
+            self.weights[i] = min(1, max(0, self.weights[i] + gain / 512))
+
+
+def modelled(stream: Stream) -> list[str]:
+    """The verdicts on a stream that lacks nothing."""
+    model, verdicts = Model(len(stream.questions[0]), len(stream.names)), []
+    for first in range(0, len(stream.truths), 100):
+        batch = [[[max(x - max(r), -8) for x in r] for r in q if r] for q in stream.questions[first : first + 100]]
+        calls = [model.call(rows) for rows in batch]
+        verdicts += [model.verdict(call) for call in calls]
+        for at, (rows, call) in enumerate(zip(batch, calls, strict=True), first):
+            model.answer(rows, call, verdicts[at], stream.names.index(str(stream.truths[at])))
+    return ["" if verdict is None else stream.names[verdict] for verdict in verdicts]
+
+
+def with_loud_liars(stream: Stream) -> Stream:
+    """The last two know the truth, and always back the most tempting wrong hypothesis."""
+    questions: list[list[Report]] = []
+    for reports, truth in zip(stream.questions, stream.truths, strict=True):
+        rivals = [h for h, name in enumerate(stream.names) if name != truth]
+        said = max(rivals, key=lambda h, honest=reports[:-2]: sum(report[h] for report in honest if report))
+        questions.append([*reports[:-2], *[[0 if h == said else -50 for h in range(len(stream.names))]] * 2])
+    return stream._replace(questions=questions)
+
+
+def shares(stream: Stream, outcomes: Sequence[str]) -> tuple[float, float]:
+    """The share that is right, averaged over the truths, and the highest share that is wrong under one."""
+    got = {name: [o for o, t in zip(outcomes, stream.truths, strict=True) if t == name] for name in stream.names}
+    right = sum(these.count(name) / len(these) for name, these in got.items()) / len(got)
+    return right, max(sum(o not in ("", name) for o in these) / len(these) for name, these in got.items())
+
+
+def table(path: Path, heading: str, rows: Iterable[Iterable[object]]) -> Path:
+    with path.open("w", newline="", encoding="utf-8") as file:
+        file.write(heading + "\n")
+        csv.writer(file, lineterminator="\n").writerows(rows)
+    return path
+
+
+def save(folder: Path, stream: Stream) -> list[Path]:
+    table(folder / "truth.csv", "subject,truth", ((f"q{i}", t) for i, t in enumerate(stream.truths) if t))
+    heading = ",".join(["subject", *(f"loglik_{name}" for name in stream.names)])
+    columns = enumerate(zip(*stream.questions, strict=True))
+    return [table(folder / f"m{m}.csv", heading, ((f"q{i}", *r) for i, r in enumerate(rs) if r)) for m, rs in columns]
+
+
+def run(folder: Path, *arguments: object, expect: int = 0) -> subprocess.CompletedProcess[str]:
+    line = [BINARY, "backtest", *map(str, arguments)]
+    done = subprocess.run(line, capture_output=True, text=True, timeout=300, cwd=folder)
+    assert done.returncode == expect, f"{arguments}: exit {done.returncode}\n{done.stdout}{done.stderr}"
+    return done
+
+
+def result(folder: Path, *arguments: object) -> tuple[list[dict[str, str]], dict[str, Any]]:
+    record = json.loads(run(folder, *arguments, "--answers", "truth.csv", "-o", "out.csv", "--json").stdout)
+    with (folder / "out.csv").open(encoding="utf-8") as file:
+        return list(csv.DictReader(file)), record
+
+
+def refusal(folder: Path, *arguments: object, expect: int = 1) -> str:
+    return run(folder, *arguments, "--answers", "truth.csv", expect=expect).stderr
+
+
+def office() -> Stream:
+    files = [list(csv.reader(path.read_text().splitlines()))[1:] for path in sorted(OFFICE.glob("*.csv"))]
+    truths: list[str | None] = [row[1] for row in files.pop()]
+    questions: list[list[Report]] = [[list(map(float, row[1:])) for row in rows] for rows in zip(*files, strict=True)]
+    return Stream(["empty", "occupied"], questions, truths)
+
+
+def sure(count: int, sensors: int = 4) -> Stream:
+    """Every sensor knows the truth, so each hypothesis has its credit after 100 answers."""
+    truths: list[str | None] = ["ab"[i % 2] for i in range(count)]
+    return Stream(["a", "b"], [[[-9 * (t != "a"), -9 * (t != "b")]] * sensors for t in truths], truths)
+
+
+def noisy(count: int) -> Stream:
+    dice, names = random.Random(127), ["cold", "hot", "mild"]
+    truths: list[str | None] = [dice.choice(names) for _ in range(count)]
+    rows = ([[round(dice.gauss(3 * (n == t), 1.5), 3) for n in names] for _ in range(7)] for t in truths)
+    return Stream(names, [list(reports) for reports in rows], truths)
+
+
+def real_sensors_get_the_models_verdicts(folder: Path) -> None:
+    for stream in (office(), with_loud_liars(office()), noisy(600)):
+        rows, record = result(folder, *save(folder, stream))
+        outcomes = [row["outcome"] for row in rows]
+        differ = sum(a != b for a, b in zip(outcomes, modelled(stream), strict=True))
+        assert differ <= len(rows) / 100 and record["decided"] > len(rows) / 3, (differ, record["decided"])
+        assert shares(stream, outcomes)[1] <= 0.05
+        assert list(rows[0]) == ["subject", "status", "outcome", "reason", "truth"]
+        assert all((row["status"] == "decided") == (row["reason"] == "") == (row["outcome"] != "") for row in rows)
+        for h, counts in enumerate(record["hypotheses"]):
+            these = [row["outcome"] for row in rows if row["truth"] == counts["name"]]
+            assert (counts["right"], counts["undecided"]) == (these.count(counts["name"]), these.count(""))
+            assert record["history"][-1]["wrong"][h] == counts["wrong"]
+
+
+def no_order_of_columns_rows_or_files_changes_a_verdict(folder: Path) -> None:
+    stream, dice = noisy(3000), random.Random(1)
+    for at, reports in enumerate(stream.questions):
+        reports[0] = None if 300 <= at < 700 or dice.random() < 0.05 else reports[0]
+        reports[1] = None if dice.random() < 0.05 else reports[1]
+    files = save(folder, stream)
+    wanted, _ = result(folder, *files)
+    assert [row["subject"] for row in wanted] == [f"q{i}" for i in range(3000)]
+    assert result(folder, *reversed(files))[0] == wanted
+
+    # Quotes inside a field keep every row from the short path.
+    rows = [(f"q{i}", 'a"b', *reversed(q[6] or ())) for i, q in enumerate(stream.questions)]
+    table(files[6], "id,note,mild,hot,cold", rows + rows[:5])
+    assert result(folder, *files)[0] == wanted
+
+    heading = ",".join(["subject", "truth", *(f"s{m}:{name}" for m in range(7) for name in stream.names)])
+    cells = ([x for report in q for x in report or ("",) * 3] for q in stream.questions)
+    wide = table(folder / "wide.csv", heading, ((f"q{i}", stream.truths[i], *row) for i, row in enumerate(cells)))
+    assert result(folder, wide)[0] == wanted
+    long = ((f"q{i}", f"s{m}", *r) for i, q in enumerate(stream.questions) for m, r in enumerate(q) if r)
+    assert result(folder, table(folder / "long.csv", "subject,sensor,cold,hot,mild", long))[0] == wanted
+
+    table(folder / "truth.csv", "subject,truth", sorted((f"q{i}", t) for i, t in enumerate(stream.truths)))
+    dice.shuffle(rows)
+    table(files[6], "id,note,mild,hot,cold", rows)
+    assert result(folder, files[2], *files[:2], *files[3:])[0] == wanted
+    assert "different orders, so that of" in run(folder, *files, "--answers", "truth.csv").stderr
+
+
+def a_question_needs_a_quorum(folder: Path) -> None:
+    stream = sure(400)
+    stream.questions[300][0] = stream.questions[301][0] = stream.questions[301][1] = None
+    stream.truths[301] = None
+    rows, record = result(folder, *save(folder, stream))
+    assert [row["reason"] for row in rows[300:302]] == ["", "no_quorum"]
+    assert (record["answers"], record["unanswered"]) == (399, 0)
+    assert "m0.csv on 2" in " ".join(record["remarks"])
+
+
+def missing_answers_count_against_the_record(folder: Path) -> None:
+    for truth, field, waiting in ((None, "overdue", 10), ("?", "forfeited", 0)):
+        stream = sure(400)
+        stream.truths[100:120:2] = [truth] * 10
+        rows, record = result(folder, *save(folder, stream))
+        assert rows[100]["outcome"] == "a" and rows[100]["truth"] == (truth or "")
+        assert (record["hypotheses"][0][field], record["waiting"]) == (10, waiting)
+        assert [row["reason"] for row in rows[200:202]] == ["over_bound", ""]
+
+
+def the_terms_take_effect(folder: Path) -> None:
+    files = save(folder, sure(1000))
+    assert result(folder, *files)[1]["decided"] == 900
+    assert result(folder, *files, "--answer-every", 300)[1]["decided"] == 700
+    assert result(folder, *files, "--waiting-max", 30)[1]["reasons"]["too_many_waiting"] == 9 * 70
+    drawn = result(folder, *files, "--check-one-in", 4)[1]
+    assert 200 < drawn["answers"] < 300 and 400 <= drawn["decided"] <= 600 and drawn["waiting"] == 0, drawn
+    said = run(folder, *files, "--answers", "truth.csv", "--answer-every", 5000).stdout
+    assert "0 of 1,000 questions would get a verdict" in said and "needs 50 confirmed calls" in said, said
+
+
+def odd_numbers_are_clamped_or_refused_by_name(folder: Path) -> None:
+    files = save(folder, sure(300))
+    wanted, text = result(folder, *files)[0], files[0].read_text()
+    for strong in ("-inf", "-1e300", "-8.00000000000000123"):
+        files[0].write_text(text.replace("-9", strong))
+        assert result(folder, *files)[0] == wanted, strong
+    for cells, why in (("nan,0", "loglik_a"), (",0", "loglik_a"), ("0,inf", "loglik_b"), ("-inf,-inf", "every class")):
+        files[0].write_text(text.replace("q250,0,-9", f"q250,{cells}"))
+        assert "m0.csv:252" in (said := refusal(folder, *files)) and why in said, said
+    files[0].write_text(text + "q7,0,-1\n")
+    assert '"q7" has a second, different report' in refusal(folder, *files)
+    files[0].write_text(text)
+    for heading, cells, why in (
+        ("subject,loglik_a", [-1], 'log-likelihoods of "b"'),
+        ("subject,loglik", ["0;-1"], 'log-likelihoods of "a"'),
+        ("subject,llr", [2], 'log-likelihoods of "a"'),
+        ("subject,vote", ["a"], 'log-likelihoods of "a"'),
+        ("subject,loglik_a,loglik_b,loglik_c", [0, -1, -2], '"loglik_c"'),
+        ("subject,a,b", [0.25, 0.75], "--scores probabilities"),
+    ):
+        table(files[1], heading, ((f"q{i}", *cells) for i in range(300)))
+        assert why in (said := refusal(folder, *files)), said
+    table(files[0], "subject,a,b,volts", ((f"q{i}", -9 * (i % 2), -9 * (1 - i % 2), 3.3) for i in range(300)))
+    assert 'no answer is "volts"' in refusal(folder, files[0])
+
+
+def bad_answers_are_named(folder: Path) -> None:
+    files = save(folder, sure(300))
+    text = (truth := folder / "truth.csv").read_text()
+    for more, why in (("q3,c\n", 'truth.csv:302: the answer "c"'), ("q3,a\n", '"q3" has two different answers')):
+        truth.write_text(text + more)
+        assert why in (said := refusal(folder, *files)), said
+    truth.write_text(text + "q3,b\nelse,a\n")
+    assert "that no sensor has: 1" in refusal(folder, *files, expect=0)
+    truth.write_text(text.replace("q", "other"))
+    assert "answers none" in refusal(folder, *files)
+    table(truth, "truth", [["a"], ["b"]] * 100)
+    nameless = table(files[0], "loglik_a,loglik_b", [[0, -9], [-9, 0]] * 100)
+    assert result(folder, nameless)[1]["answers"] == 200
+    table(truth, "truth", [["a"], ["b"]] * 99)
+    assert "another number of rows" in refusal(folder, nameless)
+
+
+def no_output_replaces_an_input(folder: Path) -> None:
+    files = save(folder, sure(10))
+    before = {path: path.read_bytes() for path in (*files, folder / "truth.csv")}
+    (folder / "link.csv").symlink_to(files[1])
+    for option, name in (("-o", "./m0.csv"), ("-o", "truth.csv"), ("--report", "link.csv")):
+        assert "among the files to read" in refusal(folder, *files, option, name, expect=2)
+    assert "written twice" in refusal(folder, *files, "-o", "x", "--report", "./x", expect=2)
+    assert "given twice" in refusal(folder, *files, "link.csv", expect=2)
+    assert before == {path: path.read_bytes() for path in before}
+
+
+def names_stay_text(folder: Path) -> None:
+    rows = [(f"={i}", -9 * (i % 2), -9 * (1 - i % 2)) for i in range(300)]
+    sensor = table(folder / "<i>.csv", "subject,<b>x,@y", rows)
+    table(folder / "truth.csv", "subject,truth", ((f"'={i}", ("<b>x", "@y")[i % 2]) for i in range(300)))
+    rows_out, _ = result(folder, sensor, "--report", "record.html")
+    assert list(rows_out[-1].values()) == ["'=299", "decided", "'@y", "", "'@y"], rows_out[-1]
+    html = (folder / "record.html").read_text()
+    assert "&lt;b&gt;x" in html and "&lt;i&gt;.csv" in html and "<b>x" not in html and "<i>.csv" not in html
+    assert html.count('over time">') == 2 and "<script" not in html and "http" not in html
+
+
+def public_streams(folder: Path) -> None:
+    paths = sorted(Path(os.environ["STREAMS"]).glob("*.csv.xz")) if os.environ.get("STREAMS") else []
+    if not paths:
+        skips.skip("STREAMS names no folder of public streams")
+    for path in paths:
+        with lzma.open(path, "rt") as file:
+            heading, *rows = csv.reader(file)
+        names = list(dict.fromkeys(column.split(":")[1] for column in heading[2:]))
+        starts = range(2, len(heading), len(names))
+        questions: list[list[Report]] = [[list(map(float, row[i : i + len(names)])) for i in starts] for row in rows]
+        honest, cells = Stream(names, questions, [row[1] for row in rows]), []
+        for stream in (honest, with_loud_liars(honest)):
+            right, worst = shares(stream, [row["outcome"] for row in result(folder, *save(folder, stream))[0]])
+            model_right, model_worst = shares(stream, modelled(stream))
+            cells += [f"{100 * right:.1f} ({100 * model_right:.1f})", f"{100 * worst:.1f} ({100 * model_worst:.1f})"]
+            assert right >= 0.9 * model_right and worst <= max(0.05, model_worst + 0.005), (path, cells)
+        print(f"| {path.name.split('.')[0]} | {len(rows):,} | {' | '.join(cells)} |", flush=True)
+
+
+TESTS = [
+    real_sensors_get_the_models_verdicts,
+    no_order_of_columns_rows_or_files_changes_a_verdict,
+    a_question_needs_a_quorum,
+    missing_answers_count_against_the_record,
+    the_terms_take_effect,
+    odd_numbers_are_clamped_or_refused_by_name,
+    bad_answers_are_named,
+    no_output_replaces_an_input,
+    names_stay_text,
+]
+
+if __name__ == "__main__":
+    for test in [public_streams] if sys.argv[1:] == ["streams"] else TESTS:
+        with tempfile.TemporaryDirectory() as name:
+            test(Path(name))
+        print("ok", test.__name__)
