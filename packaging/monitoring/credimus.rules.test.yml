@@ -719,6 +719,137 @@ tests:
               description: >-
                 Too few partners vote on this member's cases for any of them to begin. Their imports may have stopped, or
                 their cases may have other ids.
+  - name: a track record of a is over its bound, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="track_over_bound"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="track_over_bound"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusTrackOverBound
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "track_over_bound"}
+            exp_annotations:
+              summary: "a track record of a is over its bound"
+              description: >-
+                Too many verdicts were wrong or are overdue, so they have stopped. `credimus record` says how many more answers
+                end that. See whether the sensors have failed, and correct answers that were wrong.
+  - name: answers are overdue in a topic of a, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="track_overdue"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="track_overdue"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusAnswersOverdue
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "track_overdue"}
+            exp_annotations:
+              summary: "answers are overdue in a topic of a"
+              description: >-
+                Overdue verdicts count as wrong until the checker answers them. `credimus answer --due` lists them.
+  - name: too many verdicts await their answers in a topic of a, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="track_waiting"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="track_waiting"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusVerdictsWaiting
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "track_waiting"}
+            exp_annotations:
+              summary: "too many verdicts await their answers in a topic of a"
+              description: >-
+                Verdicts resume when the checker answers some, or with a higher --waiting-max.
+  - name: a topic of a has too few answers for any verdict, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="track_no_credit"}'
+        values: "1x70"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="track_no_credit"}'
+        values: "_x10 1x60"
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: CredimusTooFewAnswers
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "track_no_credit"}
+            exp_annotations:
+              summary: "a topic of a has too few answers for any verdict"
+              description: >-
+                A hypothesis gets verdicts once answers have confirmed 50 calls for it. `credimus record` shows how far each is.
+  - name: a topic of a has lost its checker, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="track_no_checker"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="track_no_checker"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusCheckerGone
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "track_no_checker"}
+            exp_annotations:
+              summary: "a topic of a has lost its checker"
+              description: >-
+                Its checker is no member any more. Admit it again, or propose another, which begins a new record.
+  - name: a station is late or silent in a topic of a, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="station_silent"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="station_silent"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusStationSilent
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "station_silent"}
+            exp_annotations:
+              summary: "a station is late or silent in a topic of a"
+              description: >-
+                Questions lack its reports. `credimus status` names it. Its program has stopped, it uses other subjects, or the
+                window is too short.
+  - name: a reports alone in a topic of questions, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="station_alone"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="station_alone"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusStationAlone
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "station_alone"}
+            exp_annotations:
+              summary: "a reports alone in a topic of questions"
+              description: >-
+                Too few partners report on this member's questions for any of them to begin. Their programs may have stopped, or
+                use other subjects.
+  - name: asked questions end for lack of reports at a, but only briefly at b
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="reports_missing"}'
+        values: "1x20"
+      - series: 'credimus_cause{instance="b", job="credimus", cause="reports_missing"}'
+        values: "_x10 1x10"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusReportsMissing
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "reports_missing"}
+            exp_annotations:
+              summary: "asked questions end for lack of reports at a"
+              description: >-
+                `credimus status` names the members that no longer report. Their programs have stopped, or the deadline is too short.
   - name: a member is late or silent in a jury of a, but only briefly at b
     interval: 1m
     input_series:

@@ -400,6 +400,81 @@ groups:
           description: >-
             Too few partners vote on this member's cases for any of them to begin. Their imports may have stopped, or
             their cases may have other ids.
+      - alert: CredimusTrackOverBound
+        expr: credimus_cause{cause="track_over_bound"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a track record of {{ $labels.instance }} is over its bound"
+          description: >-
+            Too many verdicts were wrong or are overdue, so they have stopped. `credimus record` says how many more answers
+            end that. See whether the sensors have failed, and correct answers that were wrong.
+      - alert: CredimusAnswersOverdue
+        expr: credimus_cause{cause="track_overdue"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "answers are overdue in a topic of {{ $labels.instance }}"
+          description: >-
+            Overdue verdicts count as wrong until the checker answers them. `credimus answer --due` lists them.
+      - alert: CredimusVerdictsWaiting
+        expr: credimus_cause{cause="track_waiting"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "too many verdicts await their answers in a topic of {{ $labels.instance }}"
+          description: >-
+            Verdicts resume when the checker answers some, or with a higher --waiting-max.
+      - alert: CredimusTooFewAnswers
+        expr: credimus_cause{cause="track_no_credit"} == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "a topic of {{ $labels.instance }} has too few answers for any verdict"
+          description: >-
+            A hypothesis gets verdicts once answers have confirmed 50 calls for it. `credimus record` shows how far each is.
+      - alert: CredimusCheckerGone
+        expr: credimus_cause{cause="track_no_checker"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a topic of {{ $labels.instance }} has lost its checker"
+          description: >-
+            Its checker is no member any more. Admit it again, or propose another, which begins a new record.
+      - alert: CredimusStationSilent
+        expr: credimus_cause{cause="station_silent"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a station is late or silent in a topic of {{ $labels.instance }}"
+          description: >-
+            Questions lack its reports. `credimus status` names it. Its program has stopped, it uses other subjects, or the
+            window is too short.
+      - alert: CredimusStationAlone
+        expr: credimus_cause{cause="station_alone"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports alone in a topic of questions"
+          description: >-
+            Too few partners report on this member's questions for any of them to begin. Their programs may have stopped, or
+            use other subjects.
+      - alert: CredimusReportsMissing
+        expr: credimus_cause{cause="reports_missing"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "asked questions end for lack of reports at {{ $labels.instance }}"
+          description: >-
+            `credimus status` names the members that no longer report. Their programs have stopped, or the deadline is too short.
       - alert: CredimusJurorSilent
         expr: credimus_cause{cause="juror_silent"} == 1
         for: 10m

@@ -227,6 +227,14 @@ void render_name(struct text *text, const struct roster *roster, uint32_t member
     }
 }
 
+void render_put_names(struct text *text, const struct roster *roster, const struct member_set *set) {
+    enum { NAMED_MAX = 8 };
+    uint32_t count = 0;
+    for (uint32_t m = member_set_next(set, 0); m < roster->members; m = member_set_next(set, m + 1))
+        if (count++ < NAMED_MAX) text_format(text, "%s%s", count > 1 ? ", " : "", roster->names[m]);
+    if (count > NAMED_MAX) text_format(text, " and %" PRIu32 " more", count - NAMED_MAX);
+}
+
 void render_open_member(struct text *text, const struct roster *roster, uint32_t member) {
     text_format(text, "{\"member\": %" PRIu32 ", \"name\": ", member);
     render_name(text, roster, member);

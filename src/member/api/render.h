@@ -36,6 +36,8 @@ void render_members(struct text *text, struct replica *replica, uint64_t from, u
 const struct roster *render_roster(const struct machine *machine);
 /* A member's name as a JSON string. A vacant place gives "place 3", which is never a valid name. */
 void render_name(struct text *text, const struct roster *roster, uint32_t member);
+/* The first few of them in a sentence, and not as JSON: "m1, m2 and 3 more". */
+void render_put_names(struct text *text, const struct roster *roster, const struct member_set *set);
 /* {"member", "name" without the closing brace. */
 void render_open_member(struct text *text, const struct roster *roster, uint32_t member);
 /* , "name": "3/4" */

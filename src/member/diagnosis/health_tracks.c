@@ -10,7 +10,7 @@
 #include "machine/questions/track_reads.h"
 #include "text/refusal.h"
 
-enum { HEALTH_TRACKS_KEY_BYTES = TOPIC_NAME_BYTES_MAX + 32, HEALTH_TRACKS_NAMED_MAX = 8 };
+enum { HEALTH_TRACKS_KEY_BYTES = TOPIC_NAME_BYTES_MAX + 32 };
 
 struct health_track {
     const struct machine *machine;
@@ -102,13 +102,12 @@ static void health_tracks_silent(struct text *detail, const struct health_track 
     const struct roster *roster = machine_roster(of->machine);
     const uint64_t stalled = machine_stalled(of->machine, of->topic->name);
     const uint64_t lost = machine_docket(of->machine, of->topic->name)->attendance.shortfall;
-    uint32_t named = 0;
+    struct member_set silent = {0};
     for (uint32_t m = 0; m < roster->members; m++)
-        if (roster_has(roster, m) && health_tracks_is_silent(of, m) && named++ < HEALTH_TRACKS_NAMED_MAX)
-            text_format(detail, "%s%s", named > 1 ? ", " : "no reports in time from ", roster->names[m]);
-    if (named == 0) return;
-    if (named > HEALTH_TRACKS_NAMED_MAX)
-        text_format(detail, " and %" PRIu32 " more", named - HEALTH_TRACKS_NAMED_MAX);
+        if (roster_has(roster, m) && health_tracks_is_silent(of, m)) (void)member_set_add(&silent, m);
+    if (member_set_count(&silent) == 0) return;
+    text_put_text(detail, "no reports in time from ");
+    render_put_names(detail, roster, &silent);
     if (stalled > 0) text_format(detail, "; questions that still lack a quorum after a window: %" PRIu64, stalled);
     if (lost > 0) text_format(detail, "; questions that have ended without a quorum: %" PRIu64, lost);
 }

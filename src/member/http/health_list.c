@@ -26,6 +26,7 @@ static json_t *health_list_make(struct http *http, const struct situation *situa
     if (has_record) host_records_judge(http, hosts, of_hosts);
     health_group_add(status, hosts, http->self, troubles);
     health_dissent_add(http_machine(http), http->self, troubles);
+    absences_add_trouble(&http->absences, http_machine(http), http->self, http_now(http).wall_us, troubles);
     health_tracks_add(http_machine(http), http->self, troubles);
     health_checks_add(http_machine(http), &http->desk.notes, http_now(http).wall_us, troubles);
     MUST(json_array_extend(troubles, of_hosts));

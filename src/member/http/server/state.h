@@ -4,6 +4,7 @@
 
 #include "api/events.h"
 #include "desk/check_desk.h"
+#include "diagnosis/absences.h"
 #include "http/metrics.h"
 #include "http/passes.h"
 #include "http/questions/late_asks.h"
@@ -118,6 +119,7 @@ struct http {
     struct check_desk desk;
     struct late_cases late;
     struct late_asks late_asks;
+    struct absences absences;
     struct text uncounted;      /* the reports on subjects that wait for submitting_end, encoded */
     struct certified certified; /* those of this run, for lists */
     struct cached cache[CACHE_SLOTS];

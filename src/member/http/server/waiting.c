@@ -247,7 +247,9 @@ static void note_executed(struct http *http, const struct replica_event *event) 
 void http_on_event(struct http *http, const struct replica_event *event) {
     events_take(&http->events, http_replica(http), event);
     fleet_on_event(&http->hosts.fleet, event);
+    if (event->kind == EVENT_EPOCH) http->absences = (struct absences){.latest_us = 0};
     switch (event->kind) {
+    case EVENT_BELIEF: absences_on_change(&http->absences, http_machine(http), event->change); return;
     case EVENT_CERTIFIED: certificates_note(http); return; /* http_committed brings the news */
     case EVENT_BATCH_AVAILABLE:
         if (event->seq > http->available_seq) http->available_seq = event->seq;
