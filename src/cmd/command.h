@@ -104,6 +104,8 @@ extern const struct command command_cometbft_init;
 extern const struct command command_cometbft_start;
 extern const struct command command_ask;
 extern const struct command command_tell;
+extern const struct command command_answer;
+extern const struct command command_record;
 extern const struct command command_vote;
 extern const struct command command_gate;
 extern const struct command command_series;

@@ -52,6 +52,8 @@ const struct command *const commands[] = {
     &command_vote,
     &command_gate,
     &command_series,
+    &command_answer,
+    &command_record,
     /* founding and changing a group */
     &command_member_new,
     &command_member_card,

@@ -102,6 +102,7 @@ foreach name, arguments : {
   'timing': [],
   'sealed': [],
   'track_record': [],
+  'track_commands': [],
   'audits': [],
   'jury_series': [],
   'true_rounds': [],

@@ -38,7 +38,7 @@ LIBRARIES = [pathlib.Path(name).resolve() for name in sys.argv[sys.argv.index("-
 PYTHON = None if COMETBFT or "--readme" in sys.argv else python_with_module("pandas", "scikit-learn")
 TUTORIALS = [["docs/use/input-formats.md"], ["docs/use/likelihoods.md"],
              ["README.md"], ["docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
-             ["docs/use/spot-check.md"], ["docs/use/group-spot-check.md"],
+             ["docs/use/spot-check.md"], ["docs/use/track-record.md"], ["docs/use/group-spot-check.md"],
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md", "docs/clients/models.md"]]
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
@@ -127,7 +127,8 @@ def check_page(path, *sequels):
     """The sequels go on with the group and the folder of the first page."""
     began = time.monotonic()
     blocks = [block for page in (path, *sequels) for block in blocks_of(page)]
-    is_brief = COMETBFT or path.name in ("README.md", "defences.md", "input-formats.md", "spot-check.md", "group-spot-check.md")
+    is_brief = COMETBFT or path.name in ("README.md", "defences.md", "input-formats.md", "spot-check.md", "group-spot-check.md",
+                                         "track-record.md")
     assert blocks and (is_brief or any(is_python(block) for block, _ in blocks)), f"{path.name} has no Python"
     if PYTHON is None and not COMETBFT:
         assert "--write" not in sys.argv, "writing the pages takes the Python module"

@@ -4,6 +4,7 @@
 
 #include "base/rules.h"
 #include "cmd/ask/dissent_table.h"
+#include "cmd/ask/record_view.h"
 #include "cmd/client/client.h"
 #include "cmd/client/rules.h"
 #include "cmd/command.h"
@@ -176,9 +177,14 @@ static void members_print_summary(const json_t *answer, const json_t *members) {
 }
 
 static void members_print_table(const json_t *answer) {
-    const json_t *members = json_object_get(answer, "members");
+    const json_t *members = json_object_get(answer, "members"), *records = json_object_get(answer, "records");
     const long long rules = reply_whole(answer, "rules");
     members_print_summary(answer, members);
+    for (size_t i = 0; i < json_array_size(records); i++) {
+        (void)putchar('\n');
+        record_view_print_head(json_array_get(records, i));
+        record_view_print_reputations(json_array_get(records, i));
+    }
     dissent_table_print(members, NAME_COLUMNS);
     (void)putchar('\n');
     if (rules >= RULES_DISSENT)
@@ -216,6 +222,9 @@ static int members_run(const struct invocation *invocation) {
         json_t *more = client_peek(client, "/v1/juries"), *juries = json_object_get(more, "juries");
         if (json_array_size(juries) > 0) (void)json_object_set(reply.json, "juries", juries);
         json_decref(more);
+        json_t *records = record_view_peek_all(client);
+        if (json_array_size(records) > 0) (void)json_object_set(reply.json, "records", records);
+        json_decref(records);
         if (invocation->json) {
             reply_print(reply.json);
         } else {
@@ -235,6 +244,7 @@ const struct command command_members = {
     .more =
         "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
         "challenges and revealed canaries; suspicion from detectors that every member computes from the log.\n"
+        "A topic of questions weighs reports by the reputations that it has learned from its answers. These come first.\n"
         "Default questions have weights of their own, in the first table, which fall as a member keeps opposing verdicts.\n"
         "A table for each jury counts the cases that each member answered, missed and contradicted.\n"
         "The next table has each member's answers to challenges, and its signed vector clock.\n"

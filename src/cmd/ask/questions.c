@@ -90,7 +90,7 @@ static void questions_print_firmness(const json_t *belief, uint32_t members) {
     if (case_view_is(belief)) {
         long long reached = reply_whole(json_object_get(belief, "jury"), "odds");
         if (reached > 0) (void)snprintf(odds, sizeof odds, "odds %lld", reached);
-        (void)printf(" %-20s", odds);
+        (void)printf(" %-20s", screen_name(reply_text(belief, "reason", odds)));
         return;
     }
     for (size_t i = 0; i < json_array_size(posterior); i++)

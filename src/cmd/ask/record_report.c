@@ -4,9 +4,11 @@
 
 #include "base/check.h"
 #include "cmd/terminal/output.h"
+#include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "figures/track_report.h"
 #include "text/text.h"
+#include "wire/questions/track_words.h"
 #include "wire/terms.h"
 
 /* It borrows its names from the JSON. */
@@ -105,11 +107,12 @@ static bool record_report_take(const json_t *json, struct record_report *taken) 
 static struct slice record_report_lines(const json_t *list, struct text *lines) {
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *one = json_array_get(list, i);
-        if (json_is_string(one))
-            text_format(lines, "%s\n", json_string_value(one));
-        else
-            text_format(lines, "%.*s %.*s\n", PROSE_SLICE(record_report_text(json_object_get(one, "cause"))),
-                        PROSE_SLICE(record_report_text(json_object_get(one, "remedy"))));
+        const struct slice cause = record_report_text(json_is_string(one) ? one : json_object_get(one, "cause")),
+                           remedy = record_report_text(json_object_get(one, "remedy"));
+        text_put(lines, cause.data, cause.bytes);
+        if (remedy.bytes > 0) text_put_text(lines, ". ");
+        text_put(lines, remedy.data, remedy.bytes);
+        text_put_text(lines, "\n");
     }
     return slice_of(lines->data, lines->bytes);
 }
@@ -136,4 +139,21 @@ int record_report_write(const struct invocation *invocation, const char *path, c
     free(prose.writer.data);
     free(taken);
     return code;
+}
+
+void record_report_print_words(const json_t *record, const char *indent) {
+    struct record_report *taken = calloc(1, sizeof *taken);
+    char text[TRACK_WORDS_BYTES_MAX + 1] = "";
+    struct writer writer = writer_of(text, TRACK_WORDS_BYTES_MAX);
+    CHECK(taken != NULL);
+    if (record_report_take(record, taken))
+        track_words_put(&writer,
+                        &(struct track_words){&taken->track.record, taken->hypotheses, taken->track.one_in,
+                                              taken->report.checker, taken->report.check_one_in},
+                        indent);
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0';) {
+        screen_clean(line);
+        (void)puts(line);
+    }
+    free(taken);
 }

@@ -8,6 +8,7 @@
 #include "cmd/ask/number_view.h"
 #include "cmd/ask/promise_view.h"
 #include "cmd/ask/questions.h"
+#include "cmd/ask/record_view.h"
 #include "cmd/ask/terms_view.h"
 #include "cmd/ask/undecided.h"
 #include "cmd/client/client.h"
@@ -213,7 +214,7 @@ static void show_print_answer(const json_t *belief, uint32_t members) {
         return;
     }
     if (case_view_is(belief)) {
-        case_view_print(belief);
+        (record_view_is(belief) ? record_view_print_question : case_view_print)(belief);
         return;
     }
     show_print_hypotheses(belief);
@@ -332,6 +333,14 @@ static void show_note_checkers(struct client *client, const json_t *belief) {
     json_decref(topic);
 }
 
+static void show_print_record(struct client *client, const json_t *belief) {
+    json_t *record = record_view_peek(client, belief);
+    if (record == NULL) return;
+    (void)puts("\nThe topic's track record, as it is now:");
+    record_view_print(record);
+    json_decref(record);
+}
+
 static int show_one_question(const struct invocation *invocation, struct client *client, const char *path) {
     struct reply reply;
     struct config_detail detail;
@@ -347,6 +356,7 @@ static int show_one_question(const struct invocation *invocation, struct client 
     } else {
         show_print_belief(reply.json, members, option_given(invocation, OPTION_ODDS));
         show_note_checkers(client, reply.json);
+        show_print_record(client, reply.json);
     }
     reply_free(&reply);
     return code;

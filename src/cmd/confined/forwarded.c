@@ -25,6 +25,13 @@ const struct forwarded_route forwarded_routes[] = {
     {0},
 };
 
+const struct forwarded_route forwarded_answer_routes[] = {
+    {"/v1/topics/*", "", false},
+    {"/v1/topics/*/due", "", false},
+    {"/v1/topics/*/answers", FORWARDED_LINES, true},
+    {0},
+};
+
 static bool forwarded_matches(const char *pattern, const char *target) {
     for (; *pattern != '\0'; pattern++) {
         size_t bytes = *pattern == '*' ? strspn(target, FORWARDED_NAME) : *target == *pattern;

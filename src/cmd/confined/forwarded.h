@@ -13,6 +13,8 @@ struct forwarded_route {
 
 /* Ends with a NULL path. */
 extern const struct forwarded_route forwarded_routes[];
+/* Those of `answer`. No other child may speak for the checker. */
+extern const struct forwarded_route forwarded_answer_routes[];
 
 /* `target` is a path and its query. NULL unless it is spelled so plainly that neither libcurl, a proxy nor the member
  * could take it for another route. */

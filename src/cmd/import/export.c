@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "cmd/ask/record_view.h"
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/lists/list_output.h"
@@ -378,6 +379,8 @@ static const char *export_indicator(struct export *export, const json_t *belief)
                                        .takes_undecided = option_given(export->invocation, OPTION_UNDECIDED)};
     struct indicator_version version = {.id = id, .created_us = export->time_us, .modified_us = export->time_us};
     struct indicator_verdict verdict = export_verdict(export, belief);
+    if (record_view_is(belief))
+        return "it rests on a track record, for which STIX has no place (use --format csv or json)";
     if (verdict.certificate_sha256 == NULL) return "it has no certificate yet";
     enum indicator_objection objection = indicator_judge(&verdict, &chosen);
     if (objection != INDICATOR_FITS) return objections[objection];

@@ -20,6 +20,7 @@
 #include "import/jury/layout_notes.h"
 #include "import/jury/own_model.h"
 #include "import/pipe.h"
+#include "import/questions/station.h"
 #include "import/secrets.h"
 #include "import/submit/votes.h"
 #include "reader/evidence/upload.h"
@@ -68,8 +69,8 @@ static const struct option_spec options[] = {
     {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
     {"round", NULL, "round llr and loglik to 9 decimal places, instead of refusing more", 0},
     {"no-atomic", NULL, "send evidence in pieces, and keep the lines before a refused one", 0},
-    {"ack", "local|available|committed|final", "acknowledgement to wait for (default local; with --known, committed)",
-     0},
+    {"ack", "local|available|committed|final",
+     "acknowledgement to wait for (default local; with --known or a topic of questions, committed)", 0},
     {0},
 };
 
@@ -81,8 +82,9 @@ struct import {
     bool atomic;
     bool is_dry;
     bool is_followed;        /* a pipe that is still open */
-    json_t *topic;           /* a jury or series; NULL for anything else */
+    json_t *topic;           /* any but a list; NULL for anything else */
     struct own_model *model; /* for a calibrated jury */
+    struct station station;  /* for a topic of questions */
     bool is_plain_list;      /* given without options, so it implies --ask */
     bool is_converted;       /* reports, which a model weighs */
     struct upload upload;
@@ -160,12 +162,18 @@ static bool import_is_jury(const struct import *import) {
     return strcmp(reply_text(import->topic, "kind", ""), "jury") == 0;
 }
 
+/* Its rows go in pieces, and those that come late or again are counted. */
+static bool import_has_cases(const struct import *import) {
+    return import->model != NULL || track_file_fits(import->topic);
+}
+
 static void import_begin_delivery(struct import *import) {
     json_t *calibration = import->delivery.calibration;
     import->delivery = deliver_begin(&import->run.importer, import->ack);
     import->delivery.calibration = calibration;
     import->delivery.is_series = strcmp(reply_text(import->topic, "kind", ""), "series") == 0;
-    import->delivery.is_jury = import_is_jury(import);
+    import->delivery.is_station = track_file_fits(import->topic);
+    import->delivery.is_jury = import_is_jury(import) || import->delivery.is_station;
 }
 
 /* A plain jury refuses a changed vote, and with it the file, so all pieces are checked before any is sent. */
@@ -173,7 +181,7 @@ static int import_send_votes(struct import *import) {
     enum status status = STATUS_OK;
     import_begin_delivery(import);
     struct delivery trial = import->delivery;
-    if (import->model == NULL && import->atomic && !import->is_dry)
+    if (!import_has_cases(import) && import->atomic && !import->is_dry)
         status = votes_send(&trial, import->input.name, &import->upload, true);
     if (status == STATUS_OK)
         status = votes_send(&import->delivery, import->input.name, &import->upload, import->is_dry);
@@ -182,7 +190,7 @@ static int import_send_votes(struct import *import) {
 
 static int send_all(struct import *import) {
     const struct upload *upload = &import->upload;
-    if (import->model != NULL || (import_is_jury(import) && upload->count > VOTES_LINES))
+    if (import_has_cases(import) || (import_is_jury(import) && upload->count > VOTES_LINES))
         return import_send_votes(import);
     if (import->atomic && upload->bytes > HTTP_BODY_BYTES_MAX) return refuse_size(import, upload->bytes);
     import_begin_delivery(import);
@@ -266,7 +274,8 @@ static int read_lines(struct import *import, const char *format, struct upload_r
     size_t bytes = import->input.bytes;
     struct blame blame = {.line = 1};
     /* Far too much is refused unread; the limit is on the lines that are sent. */
-    if (import->atomic && !import->is_dry && !import_is_jury(import) && bytes / 2 > HTTP_BODY_BYTES_MAX)
+    if (import->atomic && !import->is_dry && !import_is_jury(import) && !import_has_cases(import) &&
+        bytes / 2 > HTTP_BODY_BYTES_MAX)
         return refuse_size(import, bytes);
     bool is_csv = strcmp(format, "csv") == 0;
     enum status status = is_csv ? upload_from_csv(text, bytes, reading, &import->upload, &blame)
@@ -545,8 +554,13 @@ static int import_follow(struct import *import, struct upload_reading *reading) 
 static int import_calibrate(struct import *import, struct upload_reading *reading) {
     const struct own_model_files files = {option_text(import->invocation, OPTION_KNOWN, NULL),
                                           option_text(import->invocation, OPTION_ANSWERS, NULL)};
-    if (!own_model_is_wanted(import->topic)) return COMMAND_DONE;
+    const bool is_station = track_file_fits(import->topic);
+    if (!is_station && !own_model_is_wanted(import->topic)) return COMMAND_DONE;
     if (!option_given(import->invocation, OPTION_ACK)) import->ack = "committed";
+    if (is_station) {
+        station_attach(&import->station, reading);
+        return COMMAND_DONE;
+    }
     enum status status = own_model_open(&import->run.importer, import->topic, files, &import->model);
     if (status != STATUS_OK) return layout_options_refuse(&import->run, status);
     own_model_attach(import->model, reading);
@@ -585,6 +599,7 @@ static int run_with(struct import *import, const char *format, const char *quest
     upload_free(&import->upload);
     input_free(&import->input);
     own_model_close(import->model);
+    station_free(&import->station);
     json_decref(import->delivery.calibration);
     json_decref(import->topic);
     return code;
@@ -649,6 +664,7 @@ const struct command command_import = {
         "A jury or series as --topic takes votes or readings: also from promptfoo, inspect_ai, Label Studio, loggers' tables, line protocol and SenML. "
         "A pipe of evidence that stays open is followed line by line.\n"
         "A calibrated jury takes a model's scores, with --known. Only an answer and its odds leave this machine. A jury with checkers also gets how sure the model is, and needs no --known.\n"
+        "A topic of questions takes a row for each question, with its subject and a log-likelihood for each hypothesis, in a column NAME or loglik_NAME.\n"
         "Reports are STIX 2, MISP or, with --model or --ask, CSV with subject, source, report and time. "
         "A model weighs each report, which then goes to its subject in the topic.\n"
         "Columns are found by their names and values, and the reading is shown; --column, --map and --only correct it.\n"

@@ -11,6 +11,7 @@
 static const struct {
     const char *kind, *verb, *noun, *nouns;
 } purpose_kinds[] = {{"jury", "labels cases in", "jury", "juries"},
+                     {"question", "keeps a track record in", "topic of questions", "topics of questions"},
                      {"series", "certifies readings in", "series", "series"},
                      {"list", "keeps", "block list", "block lists"}};
 enum { PURPOSE_KINDS = sizeof purpose_kinds / sizeof *purpose_kinds };

@@ -8,6 +8,7 @@
 #include "api/awaited.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "cmd/ask/record_view.h"
 #include "cmd/client/client.h"
 #include "cmd/client/local.h"
 #include "cmd/client/rules.h"
@@ -122,14 +123,18 @@ static void status_print_lists(const struct ban_inquiry *inquiry, const json_t *
 }
 
 /* Juries, series and questions. */
-static void status_print_uses(const json_t *status, const json_t *topics) {
+static void status_print_uses(struct client *client, const json_t *status, const json_t *topics) {
     const json_t *juries = json_object_get(status, "juries");
     size_t count = json_array_size(juries);
     for (size_t i = 0; i < json_array_size(juries); i++) case_view_print_jury(json_array_get(juries, i));
     for (size_t i = 0; i < json_array_size(topics); i++) {
         const json_t *topic = json_array_get(topics, i);
         bool is_jury = strcmp(reply_text(topic, "kind", ""), "jury") == 0;
-        if (status_is_list(topic) || (is_jury && json_array_size(juries) > 0)) continue;
+        json_t *record = record_view_peek(client, topic);
+        if (record != NULL) record_view_print_head(record);
+        count += record != NULL;
+        json_decref(record);
+        if (status_is_list(topic) || record_view_is(topic) || (is_jury && json_array_size(juries) > 0)) continue;
         (void)printf("%s %s: %lld open or recent %s\n", is_jury ? "jury" : "series",
                      screen_name(reply_text(topic, "topic", "?")), reply_whole(topic, "subjects"),
                      is_jury ? "cases" : "rounds");
@@ -285,7 +290,7 @@ static void print_one(const struct ban_inquiry *inquiry, json_t *status, const j
     (void)putchar('\n');
     case_view_add_last_checks(inquiry->client, json_object_get(status, "juries"));
     if (lists_lead) status_print_lists(inquiry, status, topics);
-    status_print_uses(status, topics);
+    status_print_uses(inquiry->client, status, topics);
     if (!lists_lead) status_print_lists(inquiry, status, topics);
     if (inquiry->host != NULL) {
         inquiry_print_host(json_object_get(status, "this_host"));

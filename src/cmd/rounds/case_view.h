@@ -5,7 +5,7 @@
 
 #include "cmd/command.h"
 
-/* Of a belief or a topic. */
+/* Of a belief or a topic. It also holds of those that cmd/ask/record_view.h shows. */
 static inline bool case_view_is(const json_t *owner) {
     return json_is_string(json_object_get(owner, "topic")) &&
            json_is_integer(json_object_get(json_object_get(owner, "terms"), "one_in"));

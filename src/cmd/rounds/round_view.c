@@ -3,6 +3,7 @@
 #include "base/num.h"
 #include "belief/questions/promise_words.h"
 #include "cmd/ask/number_view.h"
+#include "cmd/ask/record_view.h"
 #include "cmd/client/client.h"
 #include "cmd/options.h"
 #include "cmd/rounds/case_view.h"
@@ -68,6 +69,7 @@ void round_view_print_wait(FILE *out, const json_t *belief) {
     (void)fprintf(out, "Waiting for the %s of ",
                   is_opening               ? "opened ballots"
                   : number_view_is(belief) ? "readings"
+                  : record_view_is(belief) ? "reports"
                                            : "votes");
     for (size_t i = 0; i < json_array_size(awaited); i++)
         (void)fprintf(out, "%s%s", i > 0 ? ", " : "",
@@ -94,8 +96,9 @@ void round_view_print(const json_t *belief) {
     if (!number_view_is(belief) && !case_view_is(belief)) (void)puts("  " PROMISE_OF_PLAIN_JURY);
     if (!json_is_object(round)) {
         if (strcmp(reply_text(belief, "status", ""), "open") == 0) return;
-        (void)printf("  The round is sealed, so this is final");
-        if (silent > 0 && !number_view_is(belief)) (void)printf("; %lld abstained or did not count", silent);
+        (void)printf("  The %s is sealed, so this is final", record_view_is(belief) ? "question" : "round");
+        if (silent > 0 && !number_view_is(belief) && !record_view_is(belief))
+            (void)printf("; %lld abstained or did not count", silent);
         (void)printf(".\n");
         return;
     }

@@ -47,7 +47,9 @@ static const json_t *own_model_term(const json_t *topic, const char *name) {
     return json_object_get(json_object_get(topic, "terms"), name);
 }
 
-bool own_model_is_wanted(const json_t *topic) { return json_is_integer(own_model_term(topic, "one_in")); }
+bool own_model_is_wanted(const json_t *topic) {
+    return strcmp(reply_text(topic, "kind", ""), "jury") == 0 && json_is_integer(own_model_term(topic, "one_in"));
+}
 
 enum status own_model_check_topic(struct importer *importer, const json_t *topic) {
     if (own_model_is_wanted(topic)) return STATUS_OK;

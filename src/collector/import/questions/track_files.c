@@ -25,7 +25,6 @@ static enum status track_file_take_report(void *context, const struct prediction
     const uint32_t count = (uint32_t)json_array_size(file->hypotheses);
     double nats[TRACK_HYPOTHESES_MAX] = {0};
     int64_t quanta[TRACK_HYPOTHESES_MAX];
-    (void)upload;
     if (prediction->form < PREDICTION_PROBABILITIES)
         return prediction->vote == PLAIN_NO_VOTE
                    ? STATUS_OK
@@ -35,8 +34,9 @@ static enum status track_file_take_report(void *context, const struct prediction
         nats[h] = prediction->form == PREDICTION_LOGARITHMS ? prediction->scores[h] : log(prediction->scores[h]);
     if (!logliks_to_quanta(nats, count, quanta))
         return blame_line(ret_blame, prediction->line, STATUS_BAD_VALUE, "these scores rule out every class");
-    return track_file_hand_over(file, prediction,
-                                (struct track_row){.subject = prediction->subject, .quanta = quanta}, ret_blame);
+    return track_file_hand_over(
+        file, prediction, (struct track_row){.subject = prediction->subject, .quanta = quanta, .upload = upload},
+        ret_blame);
 }
 
 /* Our own tables put an apostrophe before a subject that a spreadsheet would run (publish/case_table.h). */
@@ -56,6 +56,22 @@ static enum status track_file_take_answer(void *context, const struct prediction
         row.truth = scan_is(row.written, "?") ? TRUTH_UNKNOWN : TRACK_ROW_STRANGER;
     }
     return track_file_hand_over(context, prediction, row, ret_blame);
+}
+
+bool track_file_fits(const json_t *topic) {
+    const json_t *hypotheses = json_object_get(topic, "hypotheses");
+    const size_t count = json_array_size(hypotheses);
+    bool fits = strcmp(reply_text(topic, "kind", ""), "question") == 0 && count >= HYPOTHESES_MIN &&
+                count <= TRACK_HYPOTHESES_MAX;
+    for (size_t h = 0; h < count; h++) fits &= json_is_string(json_array_get(hypotheses, h));
+    return fits;
+}
+
+void track_file_attach(struct track_file *file, struct upload_reading *reading) {
+    reading->predict = track_file_take_report;
+    reading->context = file;
+    reading->belief = NULL;
+    reading->wants_scores = reading->is_tracked = reading->is_one_judge = true;
 }
 
 /* Nothing is guessed of a class here, so there is no layout to check or to save. */

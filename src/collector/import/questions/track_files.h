@@ -19,6 +19,7 @@ struct track_row {
     /* Of an answer. */
     int32_t truth;
     struct slice written;
+    struct upload *upload; /* of a report: that of the reading */
     /* Only with `is_joined`. */
     struct slice sensor; /* empty if the file names none */
     bool is_numbered;    /* the file names no subjects, so this one is "row N" */
@@ -35,6 +36,11 @@ struct track_file {
     struct account_groups *accounts;         /* of files that share their notes */
     uint64_t rules_met;                      /* is set: the guide's columns that the file has */
 };
+
+/* Whether a topic, as the API has it, is of the kind "question", with hypotheses that these readers can take. */
+bool track_file_fits(const json_t *topic);
+/* Lets a reading that has such a topic give its rows to the file as reports, for a caller that reads by itself. */
+void track_file_attach(struct track_file *file, struct upload_reading *reading);
 
 /* Both change the input's text, and say in notes how they read it. The caller frees the input. */
 

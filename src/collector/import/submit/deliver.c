@@ -186,17 +186,20 @@ static void deliver_print(const struct delivery *delivery) {
 static void deliver_print_cases(const struct delivery *delivery) {
     const uint64_t cases = delivery->accepted + delivery->duplicates + delivery->skipped;
     const uint64_t late = delivery->skipped + delivery->late, lost = delivery->refused - delivery->late;
-    (void)printf("%" PRIu64 " case%s: %" PRIu64 " accepted", cases, tally_plural(cases),
+    const char *said = delivery->is_station ? "report" : "ballot";
+    (void)printf("%" PRIu64 " %s%s: %" PRIu64 " accepted", cases, delivery->is_station ? "question" : "case",
+                 tally_plural(cases),
                  delivery->accepted > delivery->refused ? delivery->accepted - delivery->refused : 0);
-    if (delivery->duplicates > 0) (void)printf(", %" PRIu64 " voted on before", delivery->duplicates);
+    if (delivery->duplicates > 0)
+        (void)printf(", %" PRIu64 " %s on before", delivery->duplicates, delivery->is_station ? "reported" : "voted");
     if (late > 0) (void)printf(", %" PRIu64 " too late", late);
     if (lost > 0) (void)printf(", %" PRIu64 " refused", lost);
     (void)putchar('\n');
     if (delivery->different > 0)
         importer_note(delivery->importer,
-                      "warning: ballots that differ from this member's earlier ones: %" PRIu64
-                      ". The earlier ones count, since a ballot can't be changed",
-                      delivery->different);
+                      "warning: %ss that differ from this member's earlier ones: %" PRIu64
+                      ". The earlier ones count, since a %s can't be changed",
+                      said, delivery->different, said);
     if (lost > 0) importer_note(delivery->importer, "%s", delivery->why);
 }
 
@@ -222,7 +225,7 @@ enum status deliver_report(const struct delivery *delivery, const struct tally *
                       "different", delivery->different > 0 ? json_integer((json_int_t)delivery->different) : NULL,
                       "calibration", delivery->calibration));
     else
-        (delivery->calibration != NULL ? deliver_print_cases : deliver_print)(delivery);
+        (delivery->calibration != NULL || delivery->is_station ? deliver_print_cases : deliver_print)(delivery);
     if (!delivery->enough && !delivery->importer->is_json)
         importer_note(delivery->importer, "stored, but not all %s yet (see: credimus status)", delivery->ack);
     if (!delivery->importer->is_json) deliver_warn_if_nothing(delivery);

@@ -14,6 +14,7 @@ struct delivery {
     bool is_paced;
     bool is_series;   /* where only a member's first reading in a round counts */
     bool is_jury;     /* where a request is taken even if all its votes turn out to be late */
+    bool is_station;  /* then they are reports in a topic of questions */
     const char *task; /* whose progress is shown */
     size_t done, total;
     uint64_t retracted;

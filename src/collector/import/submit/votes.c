@@ -82,7 +82,8 @@ enum status votes_send(struct delivery *delivery, const char *name, const struct
     deliver_show(delivery, is_dry ? "checking" : "importing", upload->bytes);
     for (size_t from = 0, to; from < upload->count && status == STATUS_OK; from = to) {
         if (client_now_ms() - noted_ms >= VOTES_NOTE_MS && !isatty(STDERR_FILENO)) {
-            importer_note(delivery->importer, "%s: %zu of %zu votes so far", delivery->task, from, upload->count);
+            importer_note(delivery->importer, "%s: %zu of %zu %s so far", delivery->task, from, upload->count,
+                          delivery->is_station ? "reports" : "votes");
             noted_ms = client_now_ms();
         }
         to = upload_chunk(upload, from, VOTES_BYTES, VOTES_LINES);

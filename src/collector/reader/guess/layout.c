@@ -237,6 +237,8 @@ static enum status layout_find_logliks(struct evidence_row *row, const struct up
     TRY(layout_find_scores(row, reading->guide, ret_blame));
     for (uint32_t i = 0; i < row->record->count; i++) {
         const enum column_role role = row->roles[i];
+        const uint32_t named = vote_named_in(row->terms.hypotheses, row->record->names[i]);
+        if (named != PLAIN_NO_VOTE) has[named] = true;
         if (role == COLUMN_LOGLIK && row->layout.classes[i] != PLAIN_NO_VOTE)
             has[row->layout.classes[i]] = true;
         else if ((role >= COLUMN_LLR && role <= COLUMN_VOTE) || role == COLUMN_TRUTH)

@@ -1,0 +1,247 @@
+/* credimus answer: a checker tells the group the truth about sealed questions, or sees which ones are due. */
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "client/submission.h"
+#include "cmd/confined/broker.h"
+#include "cmd/confined/forwarded.h"
+#include "cmd/import/engine.h"
+#include "cmd/import/guide_options.h"
+#include "cmd/terminal/screen.h"
+#include "import/questions/answering.h"
+#include "import/questions/track_files.h"
+#include "publish/case_table.h"
+#include "reader/evidence/vote.h"
+#include "wire/field.h"
+#include "wire/terms.h"
+
+enum { OPTION_TOPIC, OPTION_FROM, OPTION_DUE, OPTION_CORRECT, OPTION_ACK, OPTION_GUIDE };
+
+static const struct option_spec options[] = {
+    {"topic", "NAME", "the topic of questions; required", 0},
+    {"from", "FILE", "a table with each question's subject and its truth, or - for standard input", 0},
+    {"due", NULL, "only list the questions that await an answer, as a table to fill in", 0},
+    {"correct", NULL, "replace earlier answers, until the topic's --answer-within has passed", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
+    GUIDE_OPTION_SPECS,
+    {0},
+};
+
+/* Refused rows that are printed. Fewer calls than these may all be wrong by chance. */
+enum { ANSWER_NAMED_MAX = 50, ANSWER_CALLS_MIN = 10 };
+
+/* Due questions. */
+
+static void answer_print_due(void *count, json_t *due) {
+    const char *subject = reply_text(due, "subject", NULL);
+    size_t *unnamed = count;
+    *unnamed += subject == NULL;
+    if (subject == NULL) return;
+    char cleaned[3 * SUBJECT_BYTES_MAX];
+    case_table_put_cell(
+        stdout, slice_of_text(isatty(STDOUT_FILENO) ? screen_cleaned(subject, cleaned, sizeof cleaned) : subject));
+    (void)printf(",,%s,%s\n", screen_name(reply_text(due, "sealed", "")),
+                 screen_name(reply_text(due, "overdue_at", "")));
+}
+
+static void answer_keep_due(void *list, json_t *due) { MUST(json_array_append(list, due)); }
+
+static enum status answer_list_due(struct importer *importer, const char *topic) {
+    size_t unnamed = 0;
+    if (importer->is_json) {
+        json_t *all = json_pack("{s:[]}", "due");
+        const enum status status = answering_each_due(importer, topic, answer_keep_due, json_object_get(all, "due"));
+        if (status == STATUS_OK) reply_print(all);
+        json_decref(all);
+        return status;
+    }
+    (void)puts("subject,truth,sealed,overdue_at");
+    TRY(answering_each_due(importer, topic, answer_print_due, &unnamed));
+    if (unnamed > 0)
+        importer_note(
+            importer,
+            "warning: %zu more are due, whose subjects this member's log lacks; list them at a member that retains more",
+            unnamed);
+    return STATUS_OK;
+}
+
+/* Answers. */
+
+struct answer_file {
+    struct answering *answering;
+    const json_t *hypotheses;
+};
+
+static enum status answer_take_row(void *context, const struct track_row *row, struct blame *ret_blame) {
+    const struct answer_file *file = context;
+    (void)ret_blame;
+    const struct slice truth = row->truth >= 0 ? vote_hypothesis(file->hypotheses, (uint32_t)row->truth)
+                               : row->truth == TRACK_ROW_STRANGER ? row->written
+                                                                  : slice_of(NULL, 0);
+    answering_add(file->answering, row->line, row->subject, truth);
+    return STATUS_OK;
+}
+
+static enum status answer_read_file(struct answering *answering, const json_t *topic, const char *place,
+                                    struct input *input) {
+    struct answer_file context = {answering, json_object_get(topic, "hypotheses")};
+    struct track_file file = {.hypotheses = context.hypotheses, .take = answer_take_row, .context = &context};
+    TRY(input_load_answers(answering->importer, place, input));
+    TRY(track_file_read_answers(answering->importer, input, &file));
+    if (answering->count > 0) return STATUS_OK;
+    return importer_fail(answering->importer, STATUS_NOT_FOUND, "%s holds no answers; fill in its column \"truth\"",
+                         input->name);
+}
+
+static void answer_print_refused(struct importer *importer, const char *name, const json_t *refused) {
+    for (size_t i = 0; i < json_array_size(refused) && i < ANSWER_NAMED_MAX; i++) {
+        const json_t *row = json_array_get(refused, i);
+        importer_note(importer, "%s:%lld: %s: %s", name, reply_whole(row, "line"), reply_text(row, "subject", "?"),
+                      reply_text(row, "detail", "?"));
+    }
+    if (json_array_size(refused) > ANSWER_NAMED_MAX)
+        importer_note(importer, "and %zu more, which --json shows", json_array_size(refused) - ANSWER_NAMED_MAX);
+}
+
+static void answer_print_totals(const json_t *outcome) {
+    const long long accepted = reply_whole(outcome, "accepted"), repeated = reply_whole(outcome, "repeated"),
+                    not_due = reply_whole(outcome, "not_due");
+    const size_t refused = json_array_size(json_object_get(outcome, "refused"));
+    const bool is_reached = json_is_true(json_object_get(outcome, "reached"));
+    (void)printf("%lld answer%s accepted", accepted, accepted == 1 ? "" : "s");
+    if (accepted > 0) (void)printf(": %s", evidence_ack_text(is_reached ? reply_text(outcome, "ack", "") : "local"));
+    if (repeated > 0) (void)printf("; %lld given before", repeated);
+    if (not_due > 0) (void)printf("; %lld not due, and ignored", not_due);
+    if (refused > 0) (void)printf("; %zu refused", refused);
+    (void)putchar('\n');
+}
+
+/* They are sent all the same, since a checker who held back bad news would void the promise. */
+static void answer_warn_of_slip(const struct answering *answering) {
+    const long long calls = reply_whole(answering->outcome, "calls"),
+                    contradicted = reply_whole(answering->outcome, "contradicted");
+    if (calls < ANSWER_CALLS_MIN || 4 * contradicted < 3 * calls) return;
+    importer_note(
+        answering->importer,
+        "warning: these answers contradict %lld of %lld calls. They count, since the sensors may have failed. "
+        "If the column of answers has slipped or is swapped, mend the file and run this again with --correct, before the topic's --answer-within has passed",
+        contradicted, calls);
+}
+
+static int answer_report(const struct engine_run *run, const struct answering *answering, const char *file) {
+    const json_t *outcome = answering->outcome, *refused = json_object_get(outcome, "refused");
+    const bool is_reached = json_is_true(json_object_get(outcome, "reached"));
+    if (file == NULL && json_array_size(refused) > 0)
+        return client_refuse_with(run->invocation, reply_text(json_array_get(refused, 0), "error", "?"),
+                                  reply_text(json_array_get(refused, 0), "detail", "?"));
+    if (run->invocation->json) {
+        reply_print(outcome);
+    } else {
+        answer_print_refused(answering->importer, file, refused);
+        answer_print_totals(outcome);
+        if (!is_reached)
+            importer_note(answering->importer, "stored, but not all %s yet (see: credimus status)", answering->ack);
+    }
+    answer_warn_of_slip(answering);
+    return is_reached && json_array_size(refused) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
+static int answer_submit(struct engine_run *run, const json_t *topic) {
+    const struct invocation *invocation = run->invocation;
+    const char *from = option_text(invocation, OPTION_FROM, NULL);
+    struct answering answering = {.importer = &run->importer,
+                                  .topic = option_text(invocation, OPTION_TOPIC, ""),
+                                  .ack = option_text(invocation, OPTION_ACK, "committed"),
+                                  .is_correction = option_given(invocation, OPTION_CORRECT)};
+    struct input input = {.text = NULL};
+    enum status status = STATUS_OK;
+    if (from != NULL)
+        status = answer_read_file(&answering, topic, from, &input);
+    else
+        answering_add(&answering, 0, slice_of_text(invocation->arguments[1]),
+                      strcmp(invocation->arguments[2], "?") == 0 ? slice_of(NULL, 0)
+                                                                 : slice_of_text(invocation->arguments[2]));
+    input_free(&input);
+    if (status == STATUS_OK) status = answering_send(&answering);
+    const int code = status == STATUS_OK ? answer_report(run, &answering, from != NULL ? input.name : NULL)
+                                         : engine_exit(run, status);
+    answering_free(&answering);
+    return code;
+}
+
+/* The command. */
+
+static enum status answer_find_topic(struct importer *importer, const char *name, struct reply *ret_reply) {
+    char path[128];
+    (void)snprintf(path, sizeof path, "/v1/topics/%s", name);
+    TRY(importer_get(importer, path, ret_reply));
+    if (track_file_fits(ret_reply->json)) return STATUS_OK;
+    return importer_fail(importer, STATUS_CONFLICT,
+                         "the topic %s is a %s; only a topic of the kind question takes answers", name,
+                         reply_text(ret_reply->json, "kind", "list"));
+}
+
+static int answer_work(const struct invocation *invocation) {
+    const char *name = option_text(invocation, OPTION_TOPIC, "");
+    const bool only_lists = option_given(invocation, OPTION_DUE);
+    struct engine_run run;
+    struct reply topic = {0};
+    engine_begin(invocation, &run);
+    int code = guide_options_read(invocation, OPTION_GUIDE, &run.importer.guide);
+    if (code == COMMAND_DONE)
+        code = client_open(invocation, invocation->arguments[0], !only_lists, &run.importer.client);
+    if (code == COMMAND_DONE) code = engine_exit(&run, answer_find_topic(&run.importer, name, &topic));
+    if (code == COMMAND_DONE)
+        code = only_lists ? engine_exit(&run, answer_list_due(&run.importer, name)) : answer_submit(&run, topic.json);
+    reply_free(&topic);
+    client_close(run.importer.client);
+    return code;
+}
+
+static int answer_check_options(const struct invocation *invocation) {
+    const char *ack;
+    const bool is_typed = invocation->arguments_count > 1;
+    if (!option_given(invocation, OPTION_TOPIC)) return command_misuse(invocation, "missing option: --topic NAME");
+    if (is_typed + option_given(invocation, OPTION_FROM) + option_given(invocation, OPTION_DUE) != 1 ||
+        invocation->arguments_count == 2)
+        return command_misuse(invocation, "give either SUBJECT and TRUTH, or --from FILE, or --due");
+    if (is_typed && !field_text_valid(slice_of_text(invocation->arguments[1]), SUBJECT_BYTES_MAX))
+        return command_misuse(invocation, "a subject has 1 to %d bytes, and no control character", SUBJECT_BYTES_MAX);
+    for (uint32_t option = OPTION_CORRECT; options[option].name != NULL; option++)
+        if (option_given(invocation, option) && !option_given(invocation, OPTION_FROM) &&
+            (!is_typed || option >= OPTION_GUIDE))
+            return command_misuse(invocation, "--%s does not go with %s", options[option].name,
+                                  is_typed ? "a single answer" : "--due");
+    const int code = option_word(invocation, OPTION_ACK, evidence_acks, "committed", &ack);
+    return code == COMMAND_DONE ? options_check_topic(invocation, option_text(invocation, OPTION_TOPIC, "")) : code;
+}
+
+static int answer_run(const struct invocation *invocation) {
+    struct broker broker;
+    int code = answer_check_options(invocation);
+    if (code != COMMAND_DONE) return code;
+    if (!option_given(invocation, OPTION_FROM)) return answer_work(invocation);
+    broker_begin(invocation, &broker);
+    broker.routes = forwarded_answer_routes;
+    confined_add(&broker.job, option_text(invocation, OPTION_FROM, NULL));
+    code = broker_run(&broker, answer_work);
+    broker_end(&broker);
+    return code;
+}
+
+const struct command command_answer = {
+    .name = "answer",
+    .arguments = "MEMBER_DIR [SUBJECT TRUTH]",
+    .help = "As a topic's checker, tell the group the truth about its questions",
+    .more =
+        "TRUTH is one of the topic's hypotheses, or ? if you will never know; that counts against a verdict for good.\n"
+        "A question can be answered once it is sealed. In a file, refused rows are named, and the rest is sent.",
+    .options = options,
+    .arguments_min = 1,
+    .arguments_max = 3,
+    .json = true,
+    .remote = true,
+    .confines = true,
+    .run = answer_run,
+};

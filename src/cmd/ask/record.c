@@ -1,0 +1,47 @@
+/* credimus record: shows a topic's track record, as words, JSON or a report with plots. */
+#include <stdio.h>
+
+#include "cmd/ask/record_report.h"
+#include "cmd/ask/record_view.h"
+#include "cmd/lists/topic_list.h"
+#include "cmd/options.h"
+
+enum { OPTION_TOPIC, OPTION_REPORT };
+
+static const struct option_spec options[] = {
+    {"topic", "NAME", "the topic of questions; required", 0},
+    {"report", "FILE.html", "also write a report that plots the record and the reputations over time", 0},
+    {0},
+};
+
+static int record_run(const struct invocation *invocation) {
+    const char *topic = option_text(invocation, OPTION_TOPIC, NULL),
+               *report = option_text(invocation, OPTION_REPORT, NULL);
+    struct reply reply;
+    if (topic == NULL) return command_misuse(invocation, "missing option: --topic NAME");
+    int code = topic_list_get(invocation, topic, "/record", &reply);
+    if (code != COMMAND_DONE) return code;
+    if (report != NULL) code = record_report_write(invocation, report, reply.json);
+    if (code == COMMAND_DONE && invocation->json) {
+        reply_print(reply.json);
+    } else if (code == COMMAND_DONE) {
+        record_view_print_head(reply.json);
+        record_view_print(reply.json);
+        record_view_print_reputations(reply.json);
+    }
+    reply_free(&reply);
+    return code;
+}
+
+const struct command command_record = {
+    .name = "record",
+    .arguments = "MEMBER_DIR",
+    .help = "Show a topic's track record, and why it holds verdicts back",
+    .more = "This is one member's word on the present. A verdict's certificate has the record at its seal.",
+    .options = options,
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .json = true,
+    .remote = true,
+    .run = record_run,
+};

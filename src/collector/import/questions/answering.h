@@ -1,0 +1,33 @@
+/* Sends a checker's answers to its member, and adds up what has become of them (credimus-answer(1)).
+ *
+ * A member takes the answers of one request in the order of sealing. More than fit a request are first sorted by the member's list of due
+ * questions, so what the group learns does not depend on a file's order. */
+#ifndef IMPORT_ANSWERING_H
+#define IMPORT_ANSWERING_H
+
+#include "import/importer.h"
+#include "text/text.h"
+
+struct answering {
+    struct importer *importer; /* with a client */
+    const char *topic, *ack;
+    bool is_correction;
+    /* Is set. The totals have the names of the API's, and each refused row has a "line" in place of its "index". */
+    json_t *outcome;
+    /* Private. */
+    struct answering_row *rows;
+    size_t count, capacity;
+    struct text texts;
+};
+
+/* A `truth` with NULL data will never be known. The texts are copied. */
+void answering_add(struct answering *answering, uint64_t line, struct slice subject, struct slice truth);
+/* Refused rows are no failure. After a failure, `outcome` has what was sent before. */
+enum status answering_send(struct answering *answering) MUST_USE;
+void answering_free(struct answering *answering);
+
+/* Visits a topic's due questions as the API has them, in the order of sealing. */
+enum status answering_each_due(struct importer *importer, const char *topic,
+                               void (*visit)(void *context, json_t *due), void *context) MUST_USE;
+
+#endif
