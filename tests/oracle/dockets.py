@@ -242,7 +242,7 @@ def named_cases() -> Iterator[Vector]:
 
 def versions() -> Iterator[Vector]:
     for name, file in {"a case": logged(), "a case in the state": in_state(), "a table": table(ROWS)}.items():
-        yield from (vector(f"{name} as version {version}", as_version(version, file)) for version in (1, 2, 3, 5, 6, 7, 8))
+        yield from (vector(f"{name} as version {it}", as_version(it, file)) for it in (1, 2, 3, 5, 6, 7, 8))
         yield vector(f"{name} as version 9", as_version(9, file), "not checked")
     other = Group({}, logged=belief("fraud", "a.png\t0\t2\tdecided", 12, 1)).of_logged()
     yield vector("another verdict as version 4", as_version(4, other))

@@ -75,7 +75,10 @@ TERMS_9 = [PRIOR, AMOUNT, range(1001), AMOUNT, COUNT, COUNT, COUNT, UINT, UINT]
 TERMS = (TERMS_9, [*TERMS_9, (1, lambda it: fits(it, [range(1, 10**6 + 1), UINT]) and it[1] <= it[0])])
 ONE_IN, ODDS = range(2, 10**6 + 1), range(2**32)
 CALIBRATED = [many(0), 0, 0, 0, 0, 0, 0, UINT, 0, ONE_IN, FLAG]
-TRACKED, TRACK_TERMS = [*CALIBRATED[:10], 0], [NAME, range(1, 10**6 + 1), range(10**6, 3660 * 86400 * 10**6 + 1), range(1, 10**8 + 1)]
+TRACKED, TRACK_TERMS = (
+    [*CALIBRATED[:10], 0],
+    [NAME, range(1, 10**6 + 1), range(10**6, 3660 * 86400 * 10**6 + 1), range(1, 10**8 + 1)],
+)
 TRACK_RECORD = [TRACK_TERMS, POSITIVE, UINT, range(10**8 + 1), many([*[range(2**53)] * 6, range(101)])]
 REASONS = ["-", "no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit"]
 TOPIC_TERMS = (

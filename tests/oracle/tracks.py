@@ -29,7 +29,13 @@ UNDECIDED = {"status": 2, "top": 0}
 REASONS = ["-", "no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit"]
 ROWS = [
     f"{columns}\t4\t4\t20\t{SECONDS}"
-    for columns in ["=1\t-\tlow_credit", "b\t0\t-", f"{'x' * 400}\t-\ttoo_many_waiting", "d\t-\tno_quorum", "a.png\t1\t-"]
+    for columns in [
+        "=1\t-\tlow_credit",
+        "b\t0\t-",
+        f"{'x' * 400}\t-\ttoo_many_waiting",
+        "d\t-\tno_quorum",
+        "a.png\t1\t-",
+    ]
 ]
 TOPIC = [CLASSES, 6, DAY_US, 1, array(QUESTION, {})[20], array(RECORD["track"], {})]
 
@@ -63,7 +69,9 @@ def questions() -> Iterator[Vector]:
     yield vector("an open question", in_state(**is_open), "holds")
     yield vector("an open question with a reason", in_state(**is_open | {"odds": 1}))
     yield vector("an open question in a topic without a checker", in_state(TOPIC[:5], **is_open))
-    yield vector("an open question in a topic that waits for nothing", in_state([*TOPIC[:5], ["a", 1, 10**6, 0]], **is_open))
+    yield vector(
+        "an open question in a topic that waits for nothing", in_state([*TOPIC[:5], ["a", 1, 10**6, 0]], **is_open)
+    )
     yield vector("a verdict in the state", in_state())
     yield vector("a verdict in the state without a record", in_state(docket=..., record=...))
 
@@ -127,4 +135,6 @@ def versions() -> Iterator[Vector]:
 
 
 def vectors() -> list[Vector]:
-    return [one for kind in (questions, against_the_record, malformed, changed_counts, tables, versions) for one in kind()]
+    return [
+        one for kind in (questions, against_the_record, malformed, changed_counts, tables, versions) for one in kind()
+    ]

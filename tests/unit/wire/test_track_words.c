@@ -8,7 +8,7 @@
 
 #include "wire/questions/track_words.h"
 
-static const char *said_of(const struct track_words *words, const char *indent) {
+static const char *track_words_said(const struct track_words *words, const char *indent) {
     static char text[TRACK_WORDS_BYTES_MAX + 1];
     struct writer writer = writer_of(text, TRACK_WORDS_BYTES_MAX);
     track_words_put(&writer, words, indent);
@@ -26,7 +26,7 @@ static void test_words_say_the_condition_first_and_every_count(void **state) {
                                         .of = {{.answered = 1}, {.answered = 3778, .wrong = 4, .overdue = 1}}};
     const struct track_words words = {&record, names, 20, slice_of_text("m0"), 10};
     assert_string_equal(
-        said_of(&words, "  "),
+        track_words_said(&words, "  "),
         "  If m0 answers truly, then at each verdict, at most 1 in 20 of the answered questions with each other truth had got a wrong verdict, and over four fifths of the calls for its outcome had been confirmed since their credit was last 0. That is a record, and no probability of any one verdict.\n"
         "  Of 1 answered question that was empty, 0 got a wrong verdict. With the overdue and forfeited verdicts, 1 of 2 counts as wrong.\n"
         "  Of 3,778 answered questions that were occupied, 4 got a wrong verdict.\n"
@@ -38,7 +38,8 @@ static void test_words_of_a_backtest_name_no_checker_and_no_date(void **state) {
     (void)state;
     const struct slice names[] = {slice_of_text("a"), slice_of_text("b")};
     const struct track_record record = {.hypotheses_count = 2};
-    const char *text = said_of(&(struct track_words){.record = &record, .hypotheses = names, .one_in = 20}, "");
+    const char *text =
+        track_words_said(&(struct track_words){.record = &record, .hypotheses = names, .one_in = 20}, "");
     assert_ptr_equal(strstr(text, "If the answers are true, then"), text);
     assert_non_null(strstr(text, "questions.\nNo verdict awaits its answer.\n"));
 }
@@ -53,7 +54,7 @@ static void test_the_longest_words_fit(void **state) {
         names[h] = slice_of(name, HYPOTHESIS_BYTES_MAX);
         record.of[h] = (struct track_counts){most, most, most, most, most, most, 0};
     }
-    (void)said_of(
+    (void)track_words_said(
         &(struct track_words){&record, names, UINT32_MAX, slice_of(name, MEMBER_NAME_BYTES_MAX), UINT32_MAX},
         "        ");
 }

@@ -115,7 +115,9 @@ class Command(unittest.TestCase):
             if "rows" in case:
                 self.assertEqual([[it["subject"], it["outcome"], it["reason"]] for it in said["cases"]], case["rows"])
             else:
-                self.assertEqual([said["reason"], said["outcome"]], [case["reason"], None if case["reason"] else "fraud"])
+                self.assertEqual(
+                    [said["reason"], said["outcome"]], [case["reason"], None if case["reason"] else "fraud"]
+                )
 
     def test_a_question_meets_demands_by_its_record(self) -> None:
         files = {case["about"]: case["file"] for case in CLAIMS["tracks"]}

@@ -19,7 +19,7 @@ static struct credimus_track track;
 /* Empty for null. */
 static const char *tracks_text(const json_t *text) { return json_is_string(text) ? json_string_value(text) : ""; }
 
-static int tracks_judge(const json_t *one, const char *min_accuracy) {
+static int tracks_judge_vector(const json_t *one, const char *min_accuracy) {
     static uint8_t scratch[CREDIMUS_SCRATCH_SIZE];
     const char *file = tracks_text(json_object_get(one, "file"));
     const struct credimus_inquiry inquiry = {
@@ -55,7 +55,7 @@ static void each_question_gets_its_answer_and_its_record(void **state) {
     for (size_t i = 0; i < json_array_size(questions); i++) {
         const json_t *one = json_array_get(questions, i);
         const char *wanted = tracks_text(json_object_get(one, "answer"));
-        const int answer = tracks_judge(one, NULL);
+        const int answer = tracks_judge_vector(one, NULL);
         if (answer != (wanted[0] == 'h'   ? CREDIMUS_HOLDS
                        : wanted[0] == 'i' ? CREDIMUS_INVALID
                                           : CREDIMUS_NOT_CHECKED))
@@ -76,10 +76,10 @@ static void only_a_single_verdict_has_an_accuracy(void **state) {
     (void)state;
     for (size_t i = 0; i < json_array_size(questions); i++) {
         const json_t *one = json_array_get(questions, i);
-        if (tracks_judge(one, NULL) != CREDIMUS_HOLDS) continue;
+        if (tracks_judge_vector(one, NULL) != CREDIMUS_HOLDS) continue;
         const int is_verdict = findings.claim.belief.verdict.status == CREDIMUS_DECIDED;
-        assert_int_equal(tracks_judge(one, "0.875"), is_verdict ? CREDIMUS_HOLDS : CREDIMUS_UNEXPECTED);
-        assert_int_equal(tracks_judge(one, "0.876"), CREDIMUS_UNEXPECTED);
+        assert_int_equal(tracks_judge_vector(one, "0.875"), is_verdict ? CREDIMUS_HOLDS : CREDIMUS_UNEXPECTED);
+        assert_int_equal(tracks_judge_vector(one, "0.876"), CREDIMUS_UNEXPECTED);
     }
 }
 
