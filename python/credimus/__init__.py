@@ -60,6 +60,7 @@ from ._sample import Sample, ToReview
 from ._sightings import Refusal, Reported
 from ._spot_check import SpotCheck
 from ._spot_checked import SpotCase, SpotChecked, Weighed
+from ._stations import Answered, RefusedAnswer, Result
 from ._table import Caseload, CertifiedJuror, CertifiedTable, verify_table
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
 from ._tracked import CertifiedRecord, Reason, RecordCounts
@@ -80,8 +81,8 @@ from ._verify import (
 __version__ = _version
 
 __all__ = [
-    "Ack", "Amount", "Attachment", "Backtest", "BacktestRow", "BadAnswer", "Ballot", "Ballots", "Ban", "Belief",
-    "Below", "Blocking", "Blocklist", "BlocklistEntry", "Calibration", "Case", "Caseload", "Cases", "Cast",
+    "Ack", "Amount", "Answered", "Attachment", "Backtest", "BacktestRow", "BadAnswer", "Ballot", "Ballots", "Ban",
+    "Belief", "Below", "Blocking", "Blocklist", "BlocklistEntry", "Calibration", "Case", "Caseload", "Cases", "Cast",
     "CertifiedEntry", "CertifiedJuror", "CertifiedList", "CertifiedRecord", "CertifiedTable", "CertifiedTerms",
     "CertifiedTopic", "Change", "CheckHistory", "CheckMember", "CheckedTable", "Checkers", "ClassFigures", "Clock",
     "Combined", "Cover", "CurvePoint", "Decision", "Decisions", "Doubt", "DrawnCase", "Duration", "Error", "Estimate",
@@ -89,9 +90,10 @@ __all__ = [
     "InvalidCertificate", "InvalidReceipt", "Jury", "Lack", "Lead", "LeftOut", "ListStanding", "Listing",
     "LoggedReport", "Member", "MemberFigures", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap",
     "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Reason", "RecordCounts", "Refusal", "Refused",
-    "Reported", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase", "SpotCheck", "SpotChecked",
-    "Standing", "State", "Status", "TableClass", "TableFigures", "Terms", "Textbook", "Tip", "ToReview", "Topic",
-    "Total", "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed",
-    "Written", "backtest", "combine", "decide", "decide_many", "follow", "verify", "verify_absence", "verify_blocklist",
-    "verify_list", "verify_receipt", "verify_report", "verify_spot_check", "verify_table",
+    "RefusedAnswer", "Reported", "Result", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase",
+    "SpotCheck", "SpotChecked", "Standing", "State", "Status", "TableClass", "TableFigures", "Terms", "Textbook", "Tip",
+    "ToReview", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update",
+    "Verdict", "Weighed", "Written", "backtest", "combine", "decide", "decide_many", "follow", "verify",
+    "verify_absence", "verify_blocklist", "verify_list", "verify_receipt", "verify_report", "verify_spot_check",
+    "verify_table",
 ]  # fmt: skip

@@ -6,6 +6,7 @@ from typing import Any, Generic, Literal, TypeAlias, TypeVar
 from msgspec import Struct
 
 from ._promise import IF_INDEPENDENT, Jury, Promise, Textbook, explain, explain_case, why_open
+from ._tracked import Reason, explain_question
 
 Ack: TypeAlias = Literal["local", "available", "committed", "final"]
 """How safe a write is: stored by this member, held by enough others, ordered by the group, certified."""
@@ -119,11 +120,12 @@ class Belief(Struct, frozen=True):
         jury: The odds of a calibrated jury's case, which has no probabilities, margin or support. Otherwise None.
         promise: How rarely a verdict is wrong, with the members' totals. Like `textbook`, None unless the mode is
             "median" or "independent".
+        reason: Why a question in a topic of questions is undecided. Such a question has no probabilities either.
     """
 
     question: str
     title: str
-    mode: Literal["median", "independent", "panel", "pool", "number"]
+    mode: Literal["median", "independent", "panel", "pool", "number", "tracked"]
     status: Status
     outcome: str | None
     finality: Literal["local", "committed", "provisional", "final"]
@@ -150,6 +152,7 @@ class Belief(Struct, frozen=True):
     textbook: Textbook | None = None
     jury: Jury | None = None
     lacks: tuple[Lack, ...] = ()
+    reason: Reason | None = None
 
     @property
     def probabilities(self) -> dict[str, float]:
@@ -158,6 +161,8 @@ class Belief(Struct, frozen=True):
 
     def explain(self) -> str:
         """The outcome, its promise and textbook Bayes, and why there is no verdict, in lines for people."""
+        if self.mode == "tracked":
+            return explain_question(self.outcome, self.reason)
         if self.jury is not None:
             return explain_case(self.outcome, self.jury.odds, self.jury.one_in, self.status == "open")
         why = why_open(self.probabilities, self.promise, self.terms.decide_at if self.terms else None)

@@ -14,7 +14,7 @@ from ._connection import FilePath
 from ._labels import Names, check_same_cases, columns_of, hypotheses_of, index_of, labelled, listed, some, text_of
 from ._library import NO_ANSWER, library
 from ._sample import save_html
-from ._track import REASONS, Reason, RecordCounts, explain_question
+from ._tracked import REASONS, Reason, RecordCounts, explain_question
 
 _UNKNOWN = -2
 _TEXT, _HTML, _TEXT_SIZE = 0, 1, 1_000_000

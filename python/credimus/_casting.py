@@ -8,11 +8,12 @@ from itertools import islice
 import msgspec
 
 from ._answers import Ack, Written
+from ._arrays import is_missing
 from ._calibration import Ballots
 from ._combine import answers_among, check_ballots, subjects_of
 from ._connection import Connection, Fields, decode
 from ._errors import BadAnswer, Refused
-from ._labels import check_same_cases, index_of
+from ._labels import Names, check_same_cases, index_of, listed, some
 from ._library import UNREADABLE
 from ._topics import Juries, Topic
 
@@ -24,7 +25,7 @@ PASSING = ("BUSY", "TOO_OFTEN", "HANDING_OVER")
 
 
 class Cast(Written, frozen=True):
-    """What became of a table of ballots. Nothing was sent on the `unreadable` subjects, so they can be mended.
+    """What became of many ballots or reports. Nothing was sent on the `unreadable` subjects, so they can be mended.
 
     `different` counts the duplicates that differ from this member's earlier ballots, which stay.
     """
@@ -48,7 +49,32 @@ def cast_table(connection: Connection, jury: Topic, subjects: object, ballots: B
     names = subjects_of(subjects)
     check_same_cases(("ballots", len(ballots), ballots._index), ("subjects", len(names), index_of(subjects)))
     _check_subjects(names, ballots)
-    items, parts = _items(jury, names, ballots), []
+    return send_all(connection, _items(jury, names, ballots), ack, tuple(names[case] for case in ballots.unreadable))
+
+
+def cast_plain(connection: Connection, jury: Topic, subjects: object, votes: object, ack: Ack) -> Cast:
+    """For `Member.cast_votes`, in a jury that takes no odds."""
+    if jury.kind != "jury":
+        raise ValueError(f"{jury.topic} is a {jury.kind}, not a jury")
+    if jury.terms.one_in is not None:
+        raise TypeError(f"ballots is of type {type(votes).__name__}; a calibrated jury takes Ballots")
+    names, said, hypotheses = subjects_of(subjects), listed(votes, "ballots"), Names(jury.hypotheses)
+    check_same_cases(("ballots", len(said), index_of(votes)), ("subjects", len(names), index_of(subjects)))
+    items: dict[str, Fields] = {}
+    for case, (name, vote) in enumerate(zip(names, said, strict=True)):
+        check_subject(case, name)
+        place = None if is_missing(vote) else hypotheses.find(vote)
+        if place is None and not is_missing(vote):
+            raise ValueError(f"ballots[{case}] is {vote!r:.80}, but the hypotheses are {some(hypotheses.texts)}")
+        item = {"topic": jury.topic, "subject": name, "vote": None if place is None else hypotheses.texts[place]}
+        if items.setdefault(name, item) != item:
+            raise ValueError(f"subjects has {name!r} twice, with different ballots")
+    return send_all(connection, iter(items.values()), ack)
+
+
+def send_all(connection: Connection, items: Iterator[Fields], ack: Ack, unreadable: tuple[str, ...] = ()) -> Cast:
+    """Sends ballots or reports, in as many requests as it takes."""
+    parts = []
     while portion := list(islice(items, PORTION)):
         parts.append(_send(connection, portion, ack))
     return Cast(
@@ -60,16 +86,21 @@ def cast_table(connection: Connection, jury: Topic, subjects: object, ballots: B
         warning=next((part.warning for part in parts if part.warning), None),
         late=sum(part.late for part in parts),
         different=sum(part.different for part in parts),
-        unreadable=tuple(names[case] for case in ballots.unreadable),
+        unreadable=unreadable,
     )
+
+
+def check_subject(case: int, name: str) -> None:
+    """As a member would."""
+    if not 0 < len(name.encode()) <= SUBJECT_BYTES_MAX or CONTROL.search(name):
+        wanted = f"1 to {SUBJECT_BYTES_MAX} bytes without control characters"
+        raise ValueError(f"subjects[{case}] is {name!r:.80}; expected {wanted}")
 
 
 def _check_subjects(names: list[str], ballots: Ballots) -> None:
     first: dict[str, int] = {}
     for case, name in enumerate(names):
-        if not 0 < len(name.encode()) <= SUBJECT_BYTES_MAX or CONTROL.search(name):
-            wanted = f"1 to {SUBJECT_BYTES_MAX} bytes without control characters"
-            raise ValueError(f"subjects[{case}] is {name!r:.80}; expected {wanted}")
+        check_subject(case, name)
         if first.setdefault(name, case) != case and ballots[first[name]] != ballots[case]:
             raise ValueError(f"subjects[{first[name]}] and subjects[{case}] are both {name!r}, with different ballots")
 
@@ -91,15 +122,23 @@ def _items(jury: Topic, names: list[str], ballots: Ballots) -> Iterator[Fields]:
             yield {"topic": topic, "subject": name, "vote": None}
 
 
-def _send(connection: Connection, portion: list[Fields], ack: Ack) -> Cast:
-    """Waits for a busy member. Cases that were sealed on the way don't stop the rest."""
+def persist(connection: Connection, path: str, query: Fields, body: object) -> bytes:
+    """A write that waits for a busy member."""
     end = time.monotonic() + connection.timeout
     while True:
         try:
-            return decode(connection.fetch("/v1/evidence", {"ack": ack, "atomic": "false"}, portion), Cast)
+            return connection.fetch(path, query, body)
         except Refused as refusal:
-            if refusal.error == "QUESTION_CLOSED" and "refused" in refusal.problem:
-                return decode(msgspec.json.encode(refusal.problem), Cast)
             if refusal.error not in PASSING or time.monotonic() > end:
                 raise
         time.sleep(0.2)
+
+
+def _send(connection: Connection, portion: list[Fields], ack: Ack) -> Cast:
+    """Cases that were sealed on the way don't stop the rest."""
+    try:
+        return decode(persist(connection, "/v1/evidence", {"ack": ack, "atomic": "false"}, portion), Cast)
+    except Refused as refusal:
+        if refusal.error == "QUESTION_CLOSED" and "refused" in refusal.problem:
+            return decode(msgspec.json.encode(refusal.problem), Cast)
+        raise

@@ -17,7 +17,7 @@ from ._amounts import Amount, Duration, exact, nats, places, rounded, seconds
 from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
 from ._bans import Ban, BanPage, Blocking, BlockingLookup
 from ._calibration import Ballots
-from ._casting import Cast, cast_table, spell_gap
+from ._casting import Cast, cast_plain, cast_table, spell_gap
 from ._check_answers import GroupCheck, GroupChecks
 from ._checked_table import CheckedTable, verify_spot_check
 from ._combine import subjects_of
@@ -29,6 +29,7 @@ from ._labels import for_each_hypothesis, is_a, listed, some, text_of
 from ._recent_check import RecentCheck, demand_recent_check, fetch_recent_check
 from ._rounds import Round, Rounds
 from ._sightings import Receipt, Refusal, Reported, Sighting, portions
+from ._stations import Answered, Following, Result, answer_all, report_all
 from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
 from ._trust import Trust
 from ._verify import Verdict, verify
@@ -344,8 +345,8 @@ class Member:
 
         What is not given stays as it is or, for a new topic, as its kind begins. The result has a `warning` if
         nothing could be decided under these terms. Other `terms` go as the API names them, such as kind="jury" and
-        secret=True; kind="jury", one_in=20 and by_class=True for a calibrated one; or kind="series",
-        unit="m", tolerance="0.5" and period=60.
+        secret=True; kind="jury", one_in=20 and by_class=True for a calibrated one; kind="series",
+        unit="m", tolerance="0.5" and period=60; or kind="question", one_in=20 and checker="m0".
 
         A new calibrated jury can get `checkers`, the names of the members who may open and answer its spot checks.
         A check lapses unless it is final within `check_limit`, which is a week by default.
@@ -491,8 +492,10 @@ class Member:
         sureness = {"odds": operator.index(odds) if odds else None, "gap": None if gap is None else spell_gap(gap)}
         return self._write("/v1/evidence", vote | given(sureness), ack)
 
-    def cast_votes(self, topic: str, subjects: Iterable[object], ballots: Ballots, *, ack: Ack = "committed") -> Cast:
-        """Cast a table of ballots in a calibrated jury, for good. Late and repeated ones are only counted.
+    def cast_votes(
+        self, topic: str, subjects: Iterable[object], ballots: Ballots | Iterable[object], *, ack: Ack = "committed"
+    ) -> Cast:
+        """Cast a table of ballots in a jury, for good. Late and repeated ones are only counted.
 
         Nothing is sent if lengths or hypotheses don't match, or the known answers are too few: that is a ValueError.
         After any other error some may have been cast, and it is safe to call again.
@@ -502,10 +505,72 @@ class Member:
             subjects: The exact name of each case, as text or a whole number.
             ballots: From `Calibration.ballots`. Scores and known answers never leave this machine. But a jury with
                 checkers is told how far each vote leads the next class. It also takes `Ballots.uncalibrated`.
+                A plain jury takes a hypothesis for each subject instead, or None to abstain.
             ack: How safe the ballots must be before this returns.
         """
-        jury = decode(self._connection.fetch(_topic(topic), {}), Topic)
-        return cast_table(self._connection, jury, subjects, ballots, ack)
+        jury = self._terms(topic)
+        if isinstance(ballots, Ballots):
+            return cast_table(self._connection, jury, subjects, ballots, ack)
+        return cast_plain(self._connection, jury, subjects, ballots, ack)
+
+    def tell_questions(
+        self,
+        topic: str,
+        subjects: Iterable[object],
+        loglik: object,
+        *,
+        hypotheses: Iterable[object] | None = None,
+        ack: Ack = "committed",
+    ) -> Cast:
+        """Report on questions of a topic, once on each. Late and repeated reports are only counted.
+
+        Nothing is sent if a row is unusable: that is a ValueError. After any other error it is safe to call again.
+
+        Args:
+            topic: A topic of questions.
+            subjects: The exact name of each question, as text or a whole number.
+            loglik: For each subject, a log-likelihood of each hypothesis, in nats. They go by name, so that no order
+                can flip them: as a DataFrame, as mappings, or as plain rows with `hypotheses`.
+            hypotheses: The names of the columns of plain rows.
+            ack: How safe the reports must be before this returns.
+        """
+        return report_all(self._connection, self._terms(topic), subjects, loglik, hypotheses, ack)
+
+    def answer(self, topic: str, truths: object, *, correct: bool = False, ack: Ack = "committed") -> Answered:
+        """Tell the truth about sealed questions, as the topic's checker. Look at `refused`: the rest counts anyway.
+
+        Args:
+            topic: A topic of questions.
+            truths: A mapping or a Series from subjects to hypotheses. None and NaN say that it will never be known,
+                which counts a verdict as wrong.
+            correct: They may replace earlier answers.
+            ack: How safe the answers must be before this returns.
+        """
+        return answer_all(self._connection, self._terms(topic), truths, correct, ack)
+
+    def results(
+        self,
+        topic: str,
+        genesis: bytes | FilePath | Trust,
+        after: str | int = 0,
+        *,
+        follow: bool = False,
+        one_in: int = 0,
+        timeout: Duration = math.inf,
+    ) -> Iterator[Result]:
+        """A topic's sealed questions or a calibrated jury's cases, verified and without a gap, the undecided ones too.
+
+        Args:
+            topic: The topic.
+            genesis: As for `verify`. The member itself need not be trusted.
+            after: The `position` of a result, from any member of the group; 0 for the start; or "now".
+            follow: Wait for further results instead of ending, also while the member restarts.
+            one_in: Raise UnexpectedVerdict rather than give a result with a weaker bound.
+            timeout: With `follow`, raise TimeoutError after so long without a result.
+        """
+        _topic(topic)
+        trust = genesis if isinstance(genesis, Trust) else Trust(genesis)
+        return Following(self._connection, topic, trust, str(after), one_in).results(follow, seconds(timeout))
 
     def gate(
         self,
@@ -519,10 +584,10 @@ class Member:
         checkers: str | Iterable[str] | None = None,
         **demands: Any,
     ) -> Verdict:
-        """Wait until a jury has sealed a case, also while the member restarts, and verify its certificate.
+        """Wait until a case or a question is sealed, also while the member restarts, and verify its certificate.
 
         Args:
-            topic: The jury.
+            topic: The jury, or the topic of questions.
             subject: The case.
             genesis: As for `verify`. The member itself need not be trusted.
             expect: The hypothesis that it must be decided for. Default: any.
@@ -546,7 +611,7 @@ class Member:
 
         def look(connection: Connection) -> tuple[bytes, RecentCheck | None]:
             jury = decode(connection.fetch(_topic(topic), {}), Topic)
-            if jury.kind != "jury":
+            if jury.kind not in ("jury", "question"):
                 raise ValueError(f"{topic} is a {jury.kind}, not a jury")
             if wanted not in (None, *jury.hypotheses):
                 raise ValueError(f"{topic} never says {wanted!r}; expect one of {some(jury.hypotheses)}")
@@ -568,7 +633,8 @@ class Member:
             if verdict.outcome is not None:
                 raise
         if verdict.outcome is None or verdict.is_open:
-            raise UnexpectedVerdict(f"the certificate is valid, but {case!r} has no final verdict")
+            why = f" ({verdict.reason})" if verdict.reason else ""
+            raise UnexpectedVerdict(f"the certificate is valid, but {case!r} has no final verdict{why}")
         if recent is not None:
             demand_recent_check(certificate, recent, genesis, checkers, demands)
         return verdict
@@ -582,7 +648,7 @@ class Member:
         first_epoch: int | None = None,
         ballots: bool = False,
     ) -> bytes:
-        """The certificate of a calibrated jury's sealed cases, for `verify_table`.
+        """The certificate of a calibrated jury's sealed cases, or a topic's sealed questions, for `verify_table`.
 
         Args:
             topic: The jury.
@@ -717,9 +783,12 @@ class Member:
         query = {"types": ",".join(types) or None, "question": question and _id(question)}
         return Events(self._connection, query, after, seconds(timeout))
 
+    def _terms(self, topic: str) -> Topic:
+        return decode(self._connection.fetch(_topic(topic), {}), Topic)
+
     def _hypotheses(self, name: str, is_topic: bool) -> tuple[str, ...]:
         if is_topic:
-            return decode(self._connection.fetch(_topic(name), {}), Topic).hypotheses
+            return self._terms(name).hypotheses
         return self.read(name, finality="local").hypotheses
 
     def _fetch_patiently(self, path: str, query: Fields, body: bytes) -> bytes:

@@ -144,7 +144,15 @@ def verify_table(
         members = min(members, row.members)
     hypotheses = _hypotheses(found.claim.belief)
     return CertifiedTable(
-        *(hypotheses, found.jury.one_in or min([track.one_in, *needed_odds]), subjects, answers, odds, ballots, needed_odds),
+        *(
+            hypotheses,
+            found.jury.one_in or min([track.one_in, *needed_odds]),
+            subjects,
+            answers,
+            odds,
+            ballots,
+            needed_odds,
+        ),
         topic=found.claim.topic.decode(),
         by_class=bool(found.jury.is_by_class),
         after=found.docket.after.decode(),

@@ -10,7 +10,7 @@ from ._check_answers import Checkers
 
 
 class Topic(Struct, frozen=True):
-    """A list, a jury or series. Of a list's `subjects`, those decided for the first hypothesis are `listed`.
+    """A list, a jury, series or questions. Of a list's `subjects`, those decided for the first hypothesis are `listed`.
 
     Attributes:
         lifetime: For how many seconds a report counts.
@@ -21,6 +21,7 @@ class Topic(Struct, frozen=True):
         period: Of a series' rounds, in seconds.
         witnesses_wanted: How many members an entry of a list takes now. This and the other terms of lists need rules 6.
         withstands: So many liars can add nothing.
+        checker: In a topic of questions, the member whose answers make its track record.
     """
 
     topic: str
@@ -33,7 +34,7 @@ class Topic(Struct, frozen=True):
     listed: int
     disputed: int
     warning: str | None = None
-    kind: Literal["list", "jury", "series"] = "list"
+    kind: Literal["list", "jury", "series", "question"] = "list"
     secret: bool = False
     strengths: dict[str, Decimal] | None = None
     unit: str | None = None
@@ -48,6 +49,10 @@ class Topic(Struct, frozen=True):
     withstands: int | None = None
     track_record_by_answer: dict[str, TrackRecord] | None = None
     checkers: Checkers | None = None
+    checker: str | None = None
+    check_one_in: int | None = None
+    answer_within: float | None = None
+    waiting_max: int | None = None
 
 
 class Proposal(Struct, frozen=True):

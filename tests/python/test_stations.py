@@ -1,0 +1,100 @@
+"""Stations, a checker and a consumer in a topic of questions, on four real members."""
+
+import math
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+import pandas as pd
+
+from cluster import WATCHDOG_S, Cluster
+from credimus import Member, Refused, UnexpectedVerdict, verify, verify_table
+
+NAMES = ["worn", "sound"]
+
+
+class Stations(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = Cluster(4).__enter__()
+        cls.addClassCleanup(cls.cluster.__exit__, None, None, None)
+        cls.members, cls.genesis = [Member(it.directory) for it in cls.cluster.members], cls.cluster.genesis
+
+    def adopt(self, topic: str, **terms: object) -> None:
+        for member in self.members[:3]:
+            member.propose_topic(topic, NAMES, **terms or {"kind": "question", "one_in": 20, "checker": "m0"})
+        self.cluster.wait_until(lambda: all(topic in it.topics() for it in self.members), "the topic is adopted")
+
+    def all_find_worn(self, topic: str, subjects: list[str]) -> None:
+        """Each in another form, and half of them the other way round."""
+        forms = [
+            ([{"sound": -math.inf, "worn": 1000}], {}), (pd.DataFrame({"sound": [-9.0], "worn": [0.0]}), {}),
+            ([[0.1 + 0.2, -9]], {"hypotheses": NAMES}), ([[-9, 0]], {"hypotheses": NAMES[::-1]}),
+        ]  # fmt: skip
+        for member, (one, more) in zip(self.members, forms, strict=True):
+            rows = one * len(subjects) if isinstance(one, list) else pd.concat([one] * len(subjects))
+            self.assertEqual(member.tell_questions(topic, subjects, rows, **more, ack="final").accepted, len(subjects))
+
+    def test_answers_earn_verdicts_that_a_consumer_verifies(self) -> None:
+        self.adopt("pumps")
+        checker, consumer, subjects = self.members[0], self.members[3], [f"p{i}" for i in range(60)]
+        self.assertEqual(list(consumer.results("pumps", self.genesis)), [])
+        self.all_find_worn("pumps", subjects)
+        first = list(consumer.results("pumps", self.genesis))
+        self.assertEqual([it[:5] for it in first], [(it, "undecided", None, "low_credit", None) for it in subjects])
+        self.assertEqual(list(checker.results("pumps", self.genesis, first[9].position)), first[10:])
+        self.assertRaisesRegex(UnexpectedVerdict, "low_credit", consumer.gate, "pumps", "p0", self.genesis)
+        self.assertIn("too few answers", consumer.read_subject("pumps", "p0").explain())
+
+        self.assertRaisesRegex(Refused, "NOT_CHECKER", consumer.answer, "pumps", {"p0": "worn"})
+        said = checker.answer("pumps", {"p0": "sound", "nothing": "worn", "p1": "rusty", "p2": math.nan})
+        refused = [(it.subject, it.error) for it in said.refused]
+        self.assertEqual(refused, [("nothing", "UNKNOWN_QUESTION"), ("p1", "UNKNOWN_HYPOTHESIS")])
+        self.assertEqual((said.accepted, said.calls, said.contradicted), (2, 1, 1))
+        self.assertEqual(checker.answer("pumps", pd.Series("worn", subjects), correct=True).accepted, 60)
+
+        self.all_find_worn("pumps", ["earned"])
+        (result,) = consumer.results("pumps", self.genesis, first[-1].position, one_in=20)
+        self.assertEqual((result.outcome, result.record.counts["worn"].answered), ("worn", 60))
+        self.assertEqual(result.position, verify_table(consumer.table_certificate("pumps"), self.genesis).until)
+        self.assertEqual(list(consumer.results("pumps", self.genesis, "now")), [])
+        self.assertRaises(UnexpectedVerdict, list, consumer.results("pumps", self.genesis, one_in=21))
+        verdict = consumer.gate("pumps", "earned", self.genesis, expect="worn", one_in=20)
+        self.assertEqual(verdict.record, result.record)
+        self.assertEqual(verify(consumer.certificate(verdict.question), self.genesis).record, result.record)
+
+    def test_a_follower_outlasts_its_members_restart(self) -> None:
+        self.adopt("valves")
+        self.assertRaises(TimeoutError, next, self.members[3].results("valves", self.genesis, follow=True, timeout=0.3))
+        results = self.members[3].results("valves", self.genesis, follow=True, timeout=WATCHDOG_S)
+        with ThreadPoolExecutor() as pool:
+            waiting = pool.submit(lambda: [next(results).subject for _ in range(2)])
+            self.all_find_worn("valves", ["before"])
+            self.cluster.members[3].kill()
+            self.cluster.members[3].start()
+            self.cluster.wait_until(lambda: self.cluster.answers(self.cluster.members[3]), "it is back")
+            self.all_find_worn("valves", ["after"])
+            self.assertEqual(waiting.result(), ["before", "after"])
+
+    def test_nothing_is_sent_of_a_table_that_is_unusable(self) -> None:
+        self.adopt("fans")
+        member, good = self.members[0], {"worn": 0, "sound": -1}
+        for words, bad in {
+            "needs the names": [0, -1], "lacks 'sound'": {"worn": 0}, "'rusty'": good | {"rusty": 0},
+            "NaN": good | {"sound": math.nan}, "finite": good | {"sound": math.inf},
+        }.items():  # fmt: skip
+            self.assertRaisesRegex(ValueError, words, member.tell_questions, "fans", ["a", "b"], [good, bad])
+        self.assertRaisesRegex(ValueError, "has 2", member.tell_questions, "fans", ["a", "b"], [good])
+        self.assertRaisesRegex(ValueError, "is a list", member.tell_questions, "threats", ["a"], [good])
+        self.assertRaisesRegex(TypeError, "needs its subjects", member.answer, "fans", pd.Series(["worn"]))
+        self.assertEqual(member.tell_questions("fans", ["a"], [good]).accepted, 1)
+
+    def test_a_plain_jury_takes_many_votes_by_name(self) -> None:
+        self.adopt("review", kind="jury")
+        self.assertRaisesRegex(ValueError, "wron", self.members[0].cast_votes, "review", ["a", "b"], ["worn", "wron"])
+        for member in self.members:
+            self.assertEqual(member.cast_votes("review", ["a", "b"], ["sound", None]).accepted, 2)
+        self.assertEqual(self.members[0].gate("review", "a", self.genesis).outcome, "sound")
+
+
+if __name__ == "__main__":
+    unittest.main()
