@@ -1,11 +1,11 @@
-/* libcredimus-client: a program takes part in a group, through a running member. It asks questions, reports evidence, and gets
+/* libcredimus-client: a program takes part in a group, through a running member. It asks questions, reports, votes and answers, and gets
  * verdicts and proofs that have been verified against the group's keys. Build with `pkg-config --cflags --libs credimus-client`.
  *
  * - A client is for one thread at a time, except for credimus_client_cancel. Clients share nothing.
  * - The library prints nothing, installs no signal handler, raises no SIGPIPE, and does not end the process.
  * - Each call ends within its time. Until then it tries again by itself while the member is busy.
  * - Repeating a write is safe: what the member has already counts once.
- * - Arguments are borrowed for the call. Texts are UTF-8 without control characters. Amounts are in quanta of 1e-9 nat.
+ * - Arguments are borrowed for the call. Texts are UTF-8 without control characters. Amounts are in quanta of 1e-9 nat, or as doubles in nats.
  * - Zero a struct and set its `size` to its sizeof. Zeros are defaults, also for the fields that later releases will add. */
 #ifndef CREDIMUS_CLIENT_H
 #define CREDIMUS_CLIENT_H
@@ -15,6 +15,7 @@
 
 #include "credimus/evidence.h"
 #include "credimus/report.h"
+#include "credimus/track.h"
 #include "credimus/verify.h"
 
 #ifdef __cplusplus
@@ -72,7 +73,7 @@ void credimus_client_cancel(struct credimus_client *client);
  * strings last until the next call, and are never NULL, even if `client` is.
  *
  * `name`  receives a stable name: the member's, such as "QUESTION_CLOSED", or else the code's, such as "TIMEOUT" or "OK"; may be NULL
- * `item`  receives the index of the reading at fault, or SIZE_MAX; may be NULL */
+ * `item`  receives the index of the reading or row at fault, or SIZE_MAX; may be NULL */
 const char *credimus_client_error(const struct credimus_client *client, const char **name, size_t *item);
 
 /* The keys against which this client verifies, for credimus_trust_report and its kin. It moves on to each later epoch that a verdict
@@ -131,6 +132,87 @@ int credimus_client_retract(struct credimus_client *client, const uint8_t id[CRE
 int credimus_client_wait(struct credimus_client *client, const uint8_t id[CREDIMUS_QUESTION_SIZE],
                          const struct credimus_inquiry *inquiry, uint32_t wait_ms, struct credimus_findings *findings,
                          uint8_t **certificate, size_t *certificate_size);
+
+/* Topics. Nobody asks there: a question or a case begins with the first report or vote on its subject. */
+
+#define CREDIMUS_ERROR_NAME_SIZE 48
+
+/* The subjects of one call, and what became of them. All rows are checked before any is sent. They then go in order, in requests of up
+ * to 10,000, and each has `timeout_ms`. After an error, the counts are those of the requests that were acknowledged. */
+struct credimus_topic_batch {
+    size_t size;
+    const char *topic;
+    const char *const *subjects;
+    size_t count; /* at most CREDIMUS_READINGS_MAX */
+    /* For answers, room for each row's refusal: a stable name such as "NOT_SEALED", or empty. May be NULL. */
+    char (*refusals)[CREDIMUS_ERROR_NAME_SIZE];
+
+    /* The call writes the rest. The first five add up to `count`. */
+    size_t accepted;
+    size_t repeated;     /* the member had said this, or for a report or a ballot anything, on the subject before */
+    size_t late;         /* reports or votes on subjects that were sealed without them */
+    size_t not_due;      /* answers that the group did not await, and ignores */
+    size_t refused;      /* answers */
+    size_t different;    /* repeated rows that differ from the first, which stays */
+    size_t calls;        /* accepted answers that test a call of the group's */
+    size_t contradicted; /* those against it; if nearly all are, check that the truths have not slipped by a row */
+};
+
+/* Reports on questions of a topic. Each member has one report on each. Late ones are only counted.
+ *
+ * `hypotheses`  all of the topic's, in any order
+ * `loglik`      in nats: for each subject a row, in the order of `hypotheses`. Only differences matter, and -INFINITY is allowed */
+int credimus_client_report(struct credimus_client *client, struct credimus_topic_batch *batch,
+                           const char *const *hypotheses, uint32_t hypotheses_count, const double *loglik, int ack);
+
+/* Tells the truth about sealed questions, through the member that is the topic's checker. If rows are refused, the others count all
+ * the same, and the call gives CREDIMUS_E_REFUSED with the first of them.
+ *
+ * `truths`         a hypothesis for each subject, or NULL where it will never be known
+ * `is_correction`  not 0: they may replace earlier answers */
+int credimus_client_answer(struct credimus_client *client, struct credimus_topic_batch *batch,
+                           const char *const *truths, int is_correction, int ack);
+
+/* Votes on cases of a jury, for good. Late votes are only counted.
+ *
+ * `votes`  a hypothesis for each subject, or NULL to abstain
+ * `odds`   in a calibrated jury, those of each vote, as from credimus_cast; otherwise NULL
+ * `gaps`   in a jury with checkers, how sure each vote is, as from credimus_guess; or NULL */
+int credimus_client_vote(struct credimus_client *client, struct credimus_topic_batch *batch, const char *const *votes,
+                         const uint32_t *odds, const double *gaps, int ack);
+
+/* A sealed question of a topic, or a calibrated jury's sealed case. */
+struct credimus_result {
+    size_t size;     /* set that of an array's first */
+    uint64_t time_s; /* when it was sealed: seconds since the Unix epoch */
+    uint32_t is_decided;
+    uint32_t reason;  /* why a question is undecided, for credimus_track_reason_text; 0 in a jury */
+    uint32_t odds;    /* that a jury's majority has reached; 0 for a question */
+    uint32_t reports; /* or ballots */
+    char
+        position[CREDIMUS_POSITION_SIZE]; /* store it once you have acted, to go on from there later, at any member */
+    char subject[CREDIMUS_SUBJECT_SIZE];
+    char outcome[CREDIMUS_HYPOTHESIS_SIZE]; /* empty if it is undecided */
+};
+
+struct credimus_following {
+    size_t size;
+    const char *topic;
+    char position
+        [CREDIMUS_POSITION_SIZE]; /* empty: the start; "now": the member's word on the present. Each call moves it on */
+    uint32_t one_in;              /* above 0, results with a weaker bound give CREDIMUS_E_UNEXPECTED */
+    /* Each of these may be NULL, and is written only on success. */
+    struct credimus_track *track; /* the topic's record, as the last result was sealed */
+    uint8_t **certificate;        /* the table that proves the results, for credimus_client_free */
+    size_t *certificate_size;
+};
+
+/* Gives the next results in the order of sealing, verified and without a gap, the undecided ones too. It returns as soon as there is one,
+ * and waits for up to `wait_ms`, also while the member restarts; then the error is CREDIMUS_E_TIMEOUT. With 0 it looks once.
+ *
+ * `count`  receives their number, from 1 to `capacity`; 0 on error */
+int credimus_client_follow(struct credimus_client *client, struct credimus_following *following, uint32_t wait_ms,
+                           struct credimus_result *results, size_t capacity, size_t *count);
 
 /* Fetches and verifies the proof that the member at the place `author` has sent this report, and that the group has logged it. That
  * does not show that it counted: it may have come too late, or been retracted. credimus_trust_report reads the proof.

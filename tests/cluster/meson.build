@@ -236,6 +236,13 @@ test('cluster fit llmbar', python, args: [files('test_fit.py'), 'llmbar'], env: 
 # libcredimus-client is linked from its sources here, so that sanitizers see into it and its allocations can fail.
 client_driver = executable('client_driver', 'client_driver.c', dependencies: [session_dep, threads],
   link_args: ['-Wl,--wrap=malloc', '-Wl,--wrap=calloc', '-Wl,--wrap=realloc', '-Wl,--wrap=curl_multi_perform'])
+topic_driver = executable('topic_driver', 'topic_driver.c', dependencies: session_dep)
+test('cluster client topics', python, args: [files('test_client_topics.py'), topic_driver], env: cluster_environment, suite: 'cluster',
+  depends: credimus)
+foreach part : ['extract', 'full']
+  test('cluster streams ' + part, python, args: [files('test_streams.py'), topic_driver, part], env: memory_environment, suite: 'cluster',
+    depends: credimus)
+endforeach
 foreach part : ['calls', 'troubles', 'liars', 'kill', 'threads', 'past']
   test('cluster client ' + part, python, args: [files('test_client.py'), client_driver, part], env: cluster_environment,
     suite: ['cluster'] + (part == 'calls' ? ['main'] : []), depends: credimus)

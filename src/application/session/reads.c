@@ -1,29 +1,29 @@
 /* A client's reads: verdicts and proofs, which are verified, and any other text, which is not.
  *
  * Invariant: what the member says in JSON decides only when to look. What a call returns rests on signatures. */
+#include "session/reads.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "session/requests.h"
-
 enum { SESSION_PATH_BYTES_MAX = 4096 };
 
-/* Replaces `reply`. A file has a handover for each epoch, and so no small bound. */
-static int session_fetch(struct credimus_client *client, const char *path, struct reply *reply) {
+/* A file has a handover for each epoch, and so no small bound. */
+int session_fetch(struct credimus_client *client, const char *path, struct reply *reply) {
     reply_free(reply);
     return requests_send(client, &(struct requests_message){.path = path, .reply_bytes_max = CLIENT_REPLY_BYTES_MAX},
                          reply);
 }
 
-static void *session_hand_over(struct reply *file) {
+void *session_hand_over(struct reply *file) {
     void *data = file->text;
     file->text = NULL;
     return data;
 }
 
 /* The keys of a past epoch can sign anything, so they lose their say once a verified file has shown their successors. */
-static void session_follow(struct credimus_client *client, const struct reply *file) {
+void session_follow(struct credimus_client *client, const struct reply *file) {
     (void)credimus_trust_follow(client->trust, (const uint8_t *)file->text, file->bytes, client->scratch,
                                 sizeof client->scratch, &client->roster);
 }
@@ -93,9 +93,7 @@ static int session_look(struct credimus_client *client, void *context) {
     char path[sizeof "/v1/certificates/" + QUESTION_TEXT_BYTES];
     struct reply question;
     (void)snprintf(path, sizeof path, "/v1/questions/%s", wait->id);
-    int code = requests_send(
-        client, &(struct requests_message){.path = path, .reply_bytes_max = REQUESTS_ANSWER_BYTES_MAX}, &question);
-    if (code == 0) code = requests_parse(client, &question);
+    int code = requests_get_object(client, path, &question);
     if (code == 0 && strcmp(reply_text(question.json, "status", ""), "open") == 0)
         code = session_is_open(client, question.json);
     reply_free(&question);

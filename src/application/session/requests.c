@@ -156,6 +156,12 @@ int requests_send(struct credimus_client *client, const struct requests_message 
     return requests_exchange(client, message, ret_reply);
 }
 
+int requests_get_object(struct credimus_client *client, const char *path, struct reply *ret_reply) {
+    const struct requests_message message = {.path = path, .reply_bytes_max = REQUESTS_ANSWER_BYTES_MAX};
+    SESSION_TRY(requests_send(client, &message, ret_reply));
+    return requests_parse(client, ret_reply);
+}
+
 /* Trying again. */
 
 /* False: the time is up. A cancel ends the pause, and a signal does not. */

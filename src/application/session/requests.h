@@ -21,6 +21,8 @@ int requests_send(struct credimus_client *client, const struct requests_message 
                   struct reply *ret_reply) MUST_USE;
 /* Gives the reply its `json`, which must be an object. */
 int requests_parse(struct credimus_client *client, struct reply *reply) MUST_USE;
+/* Both of those, for a small answer in JSON. */
+int requests_get_object(struct credimus_client *client, const char *path, struct reply *ret_reply) MUST_USE;
 
 /* Returns 0, or the code of the outcome that it has noted. */
 typedef int requests_attempt(struct credimus_client *client, void *context);

@@ -7,9 +7,7 @@
 
 #include "base/num.h"
 #include "wire/field.h"
-
-/* No release will have a larger struct, so a larger size is one that was never set. */
-enum { SESSION_STRUCT_BYTES_MAX = 1024 };
+#include "wire/terms.h"
 
 static const char *session_name_of(int code) {
     static const char *const names[] = {"UNDECIDED", "TIMEOUT",  "UNREACHABLE", "REFUSED",   "UNTRUSTED",
@@ -77,6 +75,25 @@ int session_check_text(struct credimus_client *client, const char *what, const c
     if (text != NULL && field_text_valid(slice_of(text, strnlen(text, bytes_max + 1)), bytes_max)) return 0;
     return session_say(client, CREDIMUS_E_ARGUMENT, "%s: expected 1 to %zu bytes of UTF-8 without control characters",
                        what, bytes_max);
+}
+
+int session_check_names(struct credimus_client *client, const char *const *hypotheses, uint32_t count,
+                        uint32_t count_max) {
+    struct slice texts[HYPOTHESES_MAX];
+    if (hypotheses == NULL || count < HYPOTHESES_MIN || count > count_max)
+        return session_say(client, CREDIMUS_E_ARGUMENT, "hypotheses: expected %d to %u", HYPOTHESES_MIN, count_max);
+    for (uint32_t i = 0; i < count; i++) {
+        SESSION_TRY(session_check_text(client, "hypotheses", hypotheses[i], HYPOTHESIS_BYTES_MAX));
+        texts[i] = slice_of_text(hypotheses[i]);
+    }
+    if (field_texts_distinct(texts, count)) return 0;
+    return session_say(client, CREDIMUS_E_ARGUMENT, "hypotheses: two of them are the same");
+}
+
+int session_check_topic(struct credimus_client *client, const char *topic) {
+    if (topic != NULL && topic_name_valid(slice_of(topic, strnlen(topic, TOPIC_NAME_BYTES_MAX + 1)))) return 0;
+    return session_say(client, CREDIMUS_E_ARGUMENT,
+                       "topic: expected a name of lower-case letters, digits and hyphens");
 }
 
 const char *credimus_client_error(const struct credimus_client *client, const char **name, size_t *item) {

@@ -8,7 +8,9 @@
 #include "client/connection.h"
 #include "credimus/client.h"
 
-enum { SESSION_NAME_BYTES = 48 };
+enum { SESSION_NAME_BYTES = CREDIMUS_ERROR_NAME_SIZE };
+/* No release will have a larger struct, so a larger size is one that was never set. */
+enum { SESSION_STRUCT_BYTES_MAX = 1024 };
 
 /* How long it is worth trying again after a failure. */
 enum session_hope {
@@ -60,6 +62,10 @@ int session_take_struct(struct credimus_client *client, const char *what, const 
                         void *ret_struct, size_t bytes) MUST_USE;
 /* Demands 1 to `bytes_max` bytes of plain text. */
 int session_check_text(struct credimus_client *client, const char *what, const char *text, size_t bytes_max) MUST_USE;
+/* Demands 2 to `count_max` different hypotheses. */
+int session_check_names(struct credimus_client *client, const char *const *hypotheses, uint32_t count,
+                        uint32_t count_max) MUST_USE;
+int session_check_topic(struct credimus_client *client, const char *topic) MUST_USE;
 
 /* As TRY, for the public codes. */
 #define SESSION_TRY(expression)                                                                                      \

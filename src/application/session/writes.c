@@ -1,6 +1,8 @@
 /* A client's writes: asking, telling and retracting.
  *
  * Invariant: a call returns 0 only if the member has answered that every item has come as far as was asked, and none was refused. */
+#include "session/writes.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,8 +11,6 @@
 #include "base/num.h"
 #include "belief/question.h"
 #include "client/submission.h"
-#include "session/requests.h"
-#include "wire/field.h"
 #include "wire/terms.h"
 
 enum { SESSION_ONE_IN = 99, SESSION_ROUTE_BYTES = 64 };
@@ -32,7 +32,7 @@ struct session_write {
     uint8_t id[QUESTION_ID_BYTES]; /* of that question, from the answer */
 };
 
-static int session_take_ack(struct credimus_client *client, int ack, const char **ret_ack) {
+int session_take_ack(struct credimus_client *client, int ack, const char **ret_ack) {
     static const char *const names[] = {
         [CREDIMUS_ACK_COMMITTED] = "committed", [CREDIMUS_ACK_LOCAL] = "local", [CREDIMUS_ACK_FINAL] = "final"};
     if (ack < 0 || ack > CREDIMUS_ACK_FINAL)
@@ -56,23 +56,26 @@ static size_t session_find_refused(const json_t *answer, size_t count) {
     return item < count ? (size_t)item : SIZE_MAX;
 }
 
+int session_judge_ack(struct credimus_client *client, const json_t *answer, bool is_whole, const char *ack) {
+    const char *reached = reply_text(answer, "ack", "");
+    if (!is_whole || !evidence_ack_reached(reached, evidence_acks[0]))
+        return session_say(client, CREDIMUS_E_UNTRUSTED, "the answer of %s does not acknowledge what was sent",
+                           client_base(client->connection));
+    if (evidence_ack_reached(reached, ack)) return session_say(client, 0, "%s", reply_text(answer, "warning", ""));
+    (void)session_say(client, CREDIMUS_E_TIMEOUT, "it is %s, but not %s yet", evidence_ack_text(reached), ack);
+    return session_hope_for(client, SESSION_PASSING);
+}
+
 static int session_judge_answer(struct credimus_client *client, struct session_write *write, struct reply *reply) {
     SESSION_TRY(requests_parse(client, reply));
     const json_t *answer = reply->json;
-    const char *reached = reply_text(answer, "ack", "");
     if (reply_whole(answer, "refused") != 0)
         return session_quote(client, CREDIMUS_E_REFUSED, json_array_get(json_object_get(answer, "refusals"), 0));
     const uint64_t taken = (uint64_t)reply_whole(answer, "accepted") + (uint64_t)reply_whole(answer, "duplicates");
     const struct slice id = slice_of_text(reply_text(answer, "question", ""));
     const bool is_whole =
         write->count > 0 ? taken == write->count : bytes_from_hex(id, write->id, sizeof write->id) == STATUS_OK;
-    if (!is_whole || !evidence_ack_reached(reached, evidence_acks[0]))
-        return session_say(client, CREDIMUS_E_UNTRUSTED, "the answer of %s does not acknowledge what was sent",
-                           client_base(client->connection));
-    if (evidence_ack_reached(reached, write->ack))
-        return session_say(client, 0, "%s", reply_text(answer, "warning", ""));
-    (void)session_say(client, CREDIMUS_E_TIMEOUT, "it is %s, but not %s yet", evidence_ack_text(reached), write->ack);
-    return session_hope_for(client, SESSION_PASSING);
+    return session_judge_ack(client, answer, is_whole, write->ack);
 }
 
 static int session_post(struct credimus_client *client, void *context) {
@@ -96,21 +99,12 @@ static int session_post(struct credimus_client *client, void *context) {
 /* Questions. They go as JSON, so that the member gives them the same defaults, and so the same id, as a command's. */
 
 static int session_check_hypotheses(struct credimus_client *client, const struct credimus_question *question) {
-    struct slice texts[HYPOTHESES_MAX];
-    const uint32_t count = question->hypotheses_count;
-    if (question->hypotheses == NULL || count < HYPOTHESES_MIN || count > HYPOTHESES_MAX)
-        return session_say(client, CREDIMUS_E_ARGUMENT, "hypotheses: expected %d to %d", HYPOTHESES_MIN,
-                           HYPOTHESES_MAX);
-    for (uint32_t i = 0; i < count; i++) {
-        const int64_t prior = question->prior != NULL ? question->prior[i] : 0;
-        SESSION_TRY(session_check_text(client, "hypotheses", question->hypotheses[i], HYPOTHESIS_BYTES_MAX));
-        if (prior < -PARAMETER_LIMIT_QUANTA || prior > PARAMETER_LIMIT_QUANTA)
+    SESSION_TRY(session_check_names(client, question->hypotheses, question->hypotheses_count, HYPOTHESES_MAX));
+    for (uint32_t i = 0; question->prior != NULL && i < question->hypotheses_count; i++)
+        if (question->prior[i] < -PARAMETER_LIMIT_QUANTA || question->prior[i] > PARAMETER_LIMIT_QUANTA)
             return session_say(client, CREDIMUS_E_ARGUMENT, "prior: expected at most %" PRId64 " nats in size",
                                (int64_t)(PARAMETER_LIMIT_QUANTA / QUANTA_PER_NAT));
-        texts[i] = slice_of_text(question->hypotheses[i]);
-    }
-    if (field_texts_distinct(texts, count)) return 0;
-    return session_say(client, CREDIMUS_E_ARGUMENT, "hypotheses: two of them are the same");
+    return 0;
 }
 
 static int session_check_question(struct credimus_client *client, const struct credimus_question *question) {
@@ -125,7 +119,7 @@ static int session_check_question(struct credimus_client *client, const struct c
 }
 
 /* Plain text has nothing else to escape. */
-static void session_put_string(struct writer *writer, const char *before, const char *text) {
+void session_put_string(struct writer *writer, const char *before, const char *text) {
     writer_put_text(writer, before);
     writer_put_u8(writer, '"');
     for (; *text != '\0'; text++) {
@@ -135,7 +129,7 @@ static void session_put_string(struct writer *writer, const char *before, const 
     writer_put_u8(writer, '"');
 }
 
-static void session_put_number(struct writer *writer, const char *before, int64_t value, uint32_t decimals) {
+void session_put_number(struct writer *writer, const char *before, int64_t value, uint32_t decimals) {
     writer_put_text(writer, before);
     decimal_put(writer, value, decimals);
 }

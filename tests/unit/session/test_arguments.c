@@ -49,6 +49,53 @@ static int arguments_close(void **state) {
     return 0;
 }
 
+static void a_batch_is_checked_whole_before_it_is_sent(void **state) {
+    (void)state;
+    const char *const names[] = {"a", "b"}, *const twins[] = {"a", "a"}, *const broken[] = {"a", "b\n"};
+    const double loglik[] = {0, -1, 0, -2}, gaps[] = {1, 0};
+    const uint32_t odds[] = {5, 0};
+    const struct credimus_topic_batch good = {
+        .size = sizeof good, .topic = "pumps", .subjects = names, .count = 2, .late = 7};
+    struct credimus_topic_batch batch = good;
+    arguments_expect_pass(credimus_client_report(client, &batch, names, 2, loglik, 0));
+    assert_int_equal(batch.late, 0);
+    arguments_expect_pass(credimus_client_answer(client, &batch, names, 1, 0));
+    arguments_expect_pass(credimus_client_vote(client, &batch, names, NULL, NULL, 0));
+    arguments_expect_fault(credimus_client_report(client, NULL, names, 2, loglik, 0), "batch");
+    arguments_expect_fault(credimus_client_report(client, &batch, twins, 2, loglik, 0), "hypotheses");
+    arguments_expect_fault(credimus_client_report(client, &batch, names, 17, loglik, 0), "hypotheses");
+    arguments_expect_fault(credimus_client_report(client, &batch, names, 2, NULL, 0), "loglik");
+    arguments_expect_fault(credimus_client_report(client, &batch, names, 2, loglik, 3), "ack");
+    arguments_expect_fault(credimus_client_answer(client, &batch, NULL, 0, 0), "NULL");
+    arguments_expect_fault(credimus_client_answer(client, &batch, broken, 0, 0), "truth");
+    arguments_expect_fault(credimus_client_vote(client, &batch, names, odds, NULL, 0), "odds");
+    arguments_expect_fault(credimus_client_vote(client, &batch, names, NULL, gaps, 0), "gaps");
+    batch.subjects = broken;
+    arguments_expect_fault(credimus_client_answer(client, &batch, names, 0, 0), "subject");
+    batch.count = CREDIMUS_READINGS_MAX + 1;
+    arguments_expect_fault(credimus_client_answer(client, &batch, names, 0, 0), "count");
+    batch.topic = "a/../b";
+    arguments_expect_fault(credimus_client_answer(client, &batch, names, 0, 0), "topic");
+}
+
+static void a_follower_needs_a_position_and_room(void **state) {
+    (void)state;
+    struct credimus_following following = {.size = sizeof following, .topic = "pumps"};
+    struct credimus_result result = {.size = sizeof result};
+    size_t count = 1;
+    arguments_expect_pass(credimus_client_follow(client, &following, 1000, &result, 1, &count));
+    assert_int_equal(count, 0);
+    arguments_expect_fault(credimus_client_follow(client, NULL, 0, &result, 1, &count), "following");
+    arguments_expect_fault(credimus_client_follow(client, &following, 0, &result, 0, &count), "results");
+    arguments_expect_fault(credimus_client_follow(client, &following, 0, &result, 1, NULL), "count");
+    result.size = 0;
+    arguments_expect_fault(credimus_client_follow(client, &following, 0, &result, 1, &count), "size");
+    memcpy(following.position, "7&limit=1", sizeof "7&limit=1");
+    arguments_expect_fault(credimus_client_follow(client, &following, 0, &result, 1, &count), "position");
+    memset(following.position, '1', sizeof following.position);
+    arguments_expect_fault(credimus_client_follow(client, &following, 0, &result, 1, &count), "position");
+}
+
 static void no_client_is_an_error_of_every_call(void **state) {
     (void)state;
     const char *name;
@@ -240,6 +287,8 @@ int main(int count, char **words) {
         WITH_CLIENT(struct_of_a_later_release_passes_unless_it_uses_a_new_field),
         WITH_CLIENT(wrong_inquiry_fails_without_waiting),
         WITH_CLIENT(names_and_paths_are_bounded),
+        WITH_CLIENT(a_batch_is_checked_whole_before_it_is_sent),
+        WITH_CLIENT(a_follower_needs_a_position_and_room),
     };
     good_options.genesis_file = words[count - 1];
     return cmocka_run_group_tests(tests, NULL, NULL);
