@@ -14,7 +14,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[1] / "cluster"))
 import skips
-from cluster import WATCHDOG_S, Cluster
+from cluster import WATCHDOG_S, Cluster, free_base_port
 
 BUILD, SOURCE = Path(sys.argv[1]).resolve(), Path(sys.argv[2]).resolve()
 STRICT = "-Wall", "-Wextra", "-Wpedantic", "-Werror"
@@ -116,6 +116,17 @@ def check_sensors(libraries: Path) -> None:
                 assert not re.search(r"rt_sigaction\(SIG[A-Z]+, \{", Path("trace").read_text())
 
 
+def check_office() -> None:
+    """Its page has the end of what it prints, but for the date and the position."""
+    for name in "station", "consumer":
+        assert len((SOURCE / f"examples/office/{name}.c").read_text().splitlines()) <= 45
+        compiled(f"office/{name}.c", *flags_of("credimus-client"))
+    said = run("env", f"BASE_PORT={free_base_port(7)}", SOURCE / "examples/office/play").splitlines()
+    assert [line.partition(":")[0] for line in said[:2000]] == [f"q{i}" for i in range(2000)]
+    page = (SOURCE / "examples/office/README.md").read_text()
+    assert all(f"    {line}\n" in page for line in [said[0], *said[1999:2003]]), said[1999:]
+
+
 with tempfile.TemporaryDirectory(prefix="credimus-client-") as folder:
     os.chdir(folder)
     run("meson", "install", "-C", BUILD, "--no-rebuild", "--tags", "runtime,devel", "--destdir", f"{folder}/root")
@@ -129,4 +140,5 @@ with tempfile.TemporaryDirectory(prefix="credimus-client-") as folder:
         check_headers()
     check_sensors(found.parent)
     check_offline_proof()
+    check_office()
     check_liars()
