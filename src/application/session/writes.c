@@ -99,12 +99,12 @@ static int session_post(struct credimus_client *client, void *context) {
 /* Questions. They go as JSON, so that the member gives them the same defaults, and so the same id, as a command's. */
 
 static int session_check_hypotheses(struct credimus_client *client, const struct credimus_question *question) {
-    SESSION_TRY(session_check_names(client, question->hypotheses, question->hypotheses_count, HYPOTHESES_MAX));
-    for (uint32_t i = 0; question->prior != NULL && i < question->hypotheses_count; i++)
+    const uint32_t count = question->hypotheses_count;
+    for (uint32_t i = 0; question->prior != NULL && count <= HYPOTHESES_MAX && i < count; i++)
         if (question->prior[i] < -PARAMETER_LIMIT_QUANTA || question->prior[i] > PARAMETER_LIMIT_QUANTA)
             return session_say(client, CREDIMUS_E_ARGUMENT, "prior: expected at most %" PRId64 " nats in size",
                                (int64_t)(PARAMETER_LIMIT_QUANTA / QUANTA_PER_NAT));
-    return 0;
+    return session_check_names(client, question->hypotheses, count, HYPOTHESES_MAX);
 }
 
 static int session_check_question(struct credimus_client *client, const struct credimus_question *question) {
