@@ -27,6 +27,8 @@ def all_find_worn(members: list[Calls], subjects: list[str]) -> None:
         names, row = (NAMES, [1000, "-inf"]) if m % 2 else (NAMES[::-1], [-9.5, -1.25])
         sent = calls.report(names, ([subject, *row] for subject in subjects), FINAL)
         assert (sent.code, sent.counts) == (0, {"accepted": len(subjects)}), sent
+    if len(members) == len(members[0].member.cluster.members):
+        members[0].member.cluster.settle()
 
 
 def check_earning(members: list[Calls]) -> str:

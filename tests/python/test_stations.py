@@ -33,6 +33,7 @@ class Stations(unittest.TestCase):
         for member, (one, more) in zip(self.members, forms, strict=True):
             rows = one * len(subjects) if isinstance(one, list) else pd.concat([one] * len(subjects))
             self.assertEqual(member.tell_questions(topic, subjects, rows, **more, ack="final").accepted, len(subjects))
+        self.cluster.settle()
 
     def test_answers_earn_verdicts_that_a_consumer_verifies(self) -> None:
         self.adopt("pumps")
