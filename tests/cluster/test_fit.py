@@ -214,7 +214,7 @@ def through_a_group(folder: Path, known: list[Row], unseen: list[Row], judges: l
         gate += (f"--expect={outcomes[decided]}", "--min-accuracy")
         assert record in cluster.run("show", first.directory, beliefs[decided]["question"])
         assert record in cluster.run(*gate, f"{bound:.6f}")
-        assert "its track record of" in cluster.run(*gate, f"{bound + 1e-6:.6f}", expect=3)
+        assert "its count of" in cluster.run(*gate, f"{bound + 1e-6:.6f}", expect=3)
         weak = {3 * one["support"] < len(judges): i for i, one in enumerate(beliefs) if outcomes[i]}
         for is_weak in True, False:
             at = weak[is_weak]
