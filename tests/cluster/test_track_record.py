@@ -214,6 +214,28 @@ def check_limited_token(cluster: Cluster) -> None:
         assert "NOT_ALLOWED" in refusal(checker, f"/v1/topics/pumps/{path}", body, token)
 
 
+def check_successor(cluster: Cluster) -> None:
+    """It has the record and the waiting questions, but not the log with their subjects."""
+    checker, some = cluster.members[0], subjects("kept", 4)
+    adopt(cluster, "pumps", answer_within=600)
+    seal(cluster, "pumps", some)
+    before, waiting = record(checker, "pumps"), due(checker, "pumps")
+    for member in cluster.members:
+        member.kill(signal.SIGTERM)
+    for member in cluster.members:
+        cluster.run("group", "continue", member.directory)
+    for member in cluster.members:
+        member.start()
+    cluster.await_links(cluster.members)
+    cluster.settle()
+    assert all(record(checker, "pumps")[name] == before[name] for name in ("hypotheses", "members", "since", "waiting"))
+    assert [one["question"] for one in due(checker, "pumps")] == [one["question"] for one in waiting] and before["waiting"] == 4
+    assert checker.post("/v1/evidence?atomic=false", report("pumps", some[0]))["accepted"] == 0
+    assert answer(cluster, "pumps", some)["accepted"] == 4 and answer(cluster, "pumps", ["taught0"])["refused"] == []
+    seal(cluster, "pumps", ["heir0"])
+    assert read(checker, "pumps", "heir0")["outcome"] == "worn" and [one["subject"] for one in due(checker, "pumps")] == ["heir0"]
+
+
 def check_absences(cluster: Cluster) -> None:
     reader = cluster.members[0]
     adopt(cluster, "quiet", checker="m3", window=0.2, deadline=1)
@@ -223,12 +245,15 @@ def check_absences(cluster: Cluster) -> None:
     assert "m2, m3" in cluster.run("status", reader.directory, "--check", expect=1)
     assert "too late" in refusal(cluster.members[2], "/v1/evidence", report("quiet", "q0"))
     assert cluster.members[3].post("/v1/topics/quiet/answers", {"answers": [{"subject": "q0", "truth": "worn"}]})["not_due"] == 1
-    roster.propose(cluster, cluster.members, 0, change="remove", member="m3")
+    roster.propose(cluster, cluster.members, reader.status()["epoch"], change="remove", member="m3")
     assert "m3 is no member" in causes(reader, "quiet")["track_no_checker"]
     assert record(reader, "pumps")["answers"] > 100
 
 
 with Cluster(4) as group:
     for check in (check_proposals, check_reports, check_bad_answers, check_answer_in_flight, check_earning, check_holding_back,
-                  check_refusal_on_execution, check_draw, check_limited_token, check_absences):
+                  check_refusal_on_execution, check_draw, check_limited_token, check_successor, check_absences):
         check(group)
+
+with Cluster(1, rules=12) as group:
+    assert "needs rules 13" in refusal(group.members[0], "/v1/topics/pumps/proposals", TERMS)
