@@ -24,22 +24,54 @@ def say(cluster: Cluster, *arguments: str, expect: int = 0, text: str | None = N
 
 
 def check_proposing(cluster: Cluster) -> None:
-    terms = ["pumps", "--kind", "question", "--hypotheses", "worn,sound", "--one-in", "10", "--checker", "m0", "--check-one-in", "1",
-             "--answer-within", "2d", "--waiting-max", "50000", "--window", "1h", "--deadline", "3h"]
-    assert "early: a topic of questions" in say(cluster, "topic", "propose", cluster.members[0].directory, *terms, "--early", expect=1)
+    terms = [
+        "pumps",
+        "--kind",
+        "question",
+        "--hypotheses",
+        "worn,sound",
+        "--one-in",
+        "10",
+        "--checker",
+        "m0",
+        "--check-one-in",
+        "1",
+        "--answer-within",
+        "2d",
+        "--waiting-max",
+        "50000",
+        "--window",
+        "1h",
+        "--deadline",
+        "3h",
+    ]
+    assert "early: a topic of questions" in say(
+        cluster, "topic", "propose", cluster.members[0].directory, *terms, "--early", expect=1
+    )
     for member in cluster.members[:3]:
         said = say(cluster, "topic", "propose", member.directory, *terms)
-    assert "m0 answers each question within 2 days, and at most 50000 verdicts wait" in said and "one-in 10" in said and "jury" not in said, said
-    assert "begins a new record" in say(cluster, "topic", "propose", cluster.members[0].directory, "pumps", "--checker", "m1")
+    assert (
+        "m0 answers each question within 2 days, and at most 50000 verdicts wait" in said
+        and "one-in 10" in said
+        and "jury" not in said
+    ), said
+    assert "begins a new record" in say(
+        cluster, "topic", "propose", cluster.members[0].directory, "pumps", "--checker", "m1"
+    )
     cluster.run("topic", "vote", cluster.members[0].directory, "pumps", "none")
     cluster.settle()
 
 
 def check_telling(cluster: Cluster) -> None:
     tell = "tell", cluster.members[0].directory, "=one,0", *TOPIC
-    for options, code, words in [(["--loglik", "0,-3"], 1, "worn=-3.2,sound=0"), (["--llr", "2"], 1, "with the name"),
-                                 (["--loglik", "worn=0,worn=1"], 2, "twice"), (["--loglik", "worn=0,1"], 2, "a name with each"),
-                                 (["--loglik", "worn=0"], 1, '"sound" is missing'), (["--loglik", "worn=0,sound=nan"], 1, 'for "sound"')]:
+    for options, code, words in [
+        (["--loglik", "0,-3"], 1, "worn=-3.2,sound=0"),
+        (["--llr", "2"], 1, "with the name"),
+        (["--loglik", "worn=0,worn=1"], 2, "twice"),
+        (["--loglik", "worn=0,1"], 2, "a name with each"),
+        (["--loglik", "worn=0"], 1, '"sound" is missing'),
+        (["--loglik", "worn=0,sound=nan"], 1, 'for "sound"'),
+    ]:
         assert words in say(cluster, *tell, *options, expect=code), options
     cluster.run(*tell, "--loglik", "sound=-inf,worn=-0.12345678912345", "--ack", "final")
     said = say(cluster, "show", *tell[1:])
@@ -53,26 +85,52 @@ def check_telling(cluster: Cluster) -> None:
 def check_importing(cluster: Cluster) -> None:
     some = subjects("q", 120)
     worn = {one: 0 if truth_of(one) == "worn" else -900 for one in some}
-    files = [write(cluster, "a.csv", "id,loglik_worn,loglik_sound", *(f"{one},{worn[one]},-100.123456789012" for one in some)),
-             write(cluster, "b.csv", "sound,subject,worn", *(f"-100,{one},{worn[one] or '-1e-3'}".replace("-900", "-inf") for one in some)),
-             write(cluster, "c.jsonl", *(json.dumps({"subject": one, "loglik": {"sound": -100, "worn": worn[one]}}) for one in some))]
+    files = [
+        write(
+            cluster, "a.csv", "id,loglik_worn,loglik_sound", *(f"{one},{worn[one]},-100.123456789012" for one in some)
+        ),
+        write(
+            cluster,
+            "b.csv",
+            "sound,subject,worn",
+            *(f"-100,{one},{worn[one] or '-1e-3'}".replace("-900", "-inf") for one in some),
+        ),
+        write(
+            cluster,
+            "c.jsonl",
+            *(json.dumps({"subject": one, "loglik": {"sound": -100, "worn": worn[one]}}) for one in some),
+        ),
+    ]
     first = cluster.members[0].directory
-    for lines, words in [(["id,worn", "x,0"], 'of "sound"'), (["id,worn,sound", "x,0,-1", "y,nan,0"], ":3:"), (["id,vote", "x,worn"], "log-likelihoods"),
-                         (["worn,sound", "0,-1"], "subject")]:
+    for lines, words in [
+        (["id,worn", "x,0"], 'of "sound"'),
+        (["id,worn,sound", "x,0,-1", "y,nan,0"], ":3:"),
+        (["id,vote", "x,worn"], "log-likelihoods"),
+        (["worn,sound", "0,-1"], "subject"),
+    ]:
         said = say(cluster, "import", first, write(cluster, "bad.csv", *lines), *TOPIC, expect=1)
         assert words in said, said
     assert '"loglik":{"worn":0,"sound":-50}' in say(cluster, "import", first, files[0], *TOPIC, "--dry-run")
     assert cluster.members[0].get("/v1/topics/pumps")["subjects"] == 1
     for member, file in zip(cluster.members, files, strict=False):
         assert "120 questions: 120 accepted" in say(cluster, "import", member.directory, file, *TOPIC)
-    with subprocess.Popen([cluster.binary, "import", cluster.members[3].directory, "-", *TOPIC], stdin=subprocess.PIPE, text=True,
-                          stdout=subprocess.DEVNULL) as pipe:
+    with subprocess.Popen(
+        [cluster.binary, "import", cluster.members[3].directory, "-", *TOPIC],
+        stdin=subprocess.PIPE,
+        text=True,
+        stdout=subprocess.DEVNULL,
+    ) as pipe:
         assert pipe.stdin is not None
         print(pathlib.Path(files[0]).read_text(encoding="utf-8"), end="", file=pipe.stdin, flush=True)
-        cluster.wait_until(lambda: record(cluster.members[0], "pumps")["sealed"] == 121, "the open pipe has brought its rows")
+        cluster.wait_until(
+            lambda: record(cluster.members[0], "pumps")["sealed"] == 121, "the open pipe has brought its rows"
+        )
     assert pipe.returncode == 0
     cluster.settle()
-    assert all({report["favours"] for report in read(cluster.members[0], "pumps", one)["reports"]} == {truth_of(one)} for one in some[:2])
+    assert all(
+        {report["favours"] for report in read(cluster.members[0], "pumps", one)["reports"]} == {truth_of(one)}
+        for one in some[:2]
+    )
     said = say(cluster, "import", first, write(cluster, "again.csv", "id,worn,sound", "q0,-5,0"), *TOPIC)
     assert "1 reported on before" in said and "reports that differ" in said, said
 
@@ -84,16 +142,38 @@ def check_answering(cluster: Cluster) -> None:
     assert "and that is m0" in say(cluster, "answer", cluster.members[1].directory, "q0", "worn", *TOPIC, expect=1)
     assert "only a topic of the kind question" in say(cluster, *answer[:2], "--due", "--topic", "threats", expect=1)
     assert "worn, sound" in say(cluster, *answer, "q0", "wrn", expect=1)
-    assert "1 answer accepted" in say(cluster, *answer, "q0", "worn") and "--correct" in say(cluster, *answer, "q0", "sound", expect=1)
+    assert "1 answer accepted" in say(cluster, *answer, "q0", "worn") and "--correct" in say(
+        cluster, *answer, "q0", "sound", expect=1
+    )
     assert "1 answer accepted" in say(cluster, *answer, "q1", "?")
     table = cluster.run(*answer, "--due").splitlines()
-    assert len(table) == 120 and table[1].startswith('"\'=one,0",,') and len(json.loads(cluster.run(*answer, "--due", "--json"))["due"]) == 119
+    assert (
+        len(table) == 120
+        and table[1].startswith('"\'=one,0",,')
+        and len(json.loads(cluster.run(*answer, "--due", "--json"))["due"]) == 119
+    )
     assert "holds no answers" in say(cluster, *answer, "--from", write(cluster, "due.csv", *table), expect=1)
-    assert "1 answer accepted" in say(cluster, *answer, "--from", write(cluster, "due.csv", table[0], table[1].replace(",,", ",worn,"), table[2]))
+    assert "1 answer accepted" in say(
+        cluster, *answer, "--from", write(cluster, "due.csv", table[0], table[1].replace(",,", ",worn,"), table[2])
+    )
     rows = [f"{one},{rival_of(one)}" for one in subjects("q", 120)[4:]]
-    said = say(cluster, *answer, "--from", write(cluster, "t.csv", "id,truth", "nobody,worn", "q2,rusty", "q3,worn", "q3,sound", *rows), expect=1)
-    for words in ("t.csv:2: nobody: no such question", 't.csv:3: q2: truth: "rusty"', "t.csv:4: q3: ", "t.csv:5: q3: ", "116 answers accepted",
-                  "4 refused", "contradict 116 of 116 calls", "--correct"):
+    said = say(
+        cluster,
+        *answer,
+        "--from",
+        write(cluster, "t.csv", "id,truth", "nobody,worn", "q2,rusty", "q3,worn", "q3,sound", *rows),
+        expect=1,
+    )
+    for words in (
+        "t.csv:2: nobody: no such question",
+        't.csv:3: q2: truth: "rusty"',
+        "t.csv:4: q3: ",
+        "t.csv:5: q3: ",
+        "116 answers accepted",
+        "4 refused",
+        "contradict 116 of 116 calls",
+        "--correct",
+    ):
         assert words in said, said
     mended = "subject,truth\n" + "".join(f"{one},{truth_of(one)}\n" for one in subjects("q", 120))
     said = json.loads(cluster.run(*answer, "--from", "-", "--correct", "--json", text=mended))
@@ -106,7 +186,9 @@ def check_long_file(cluster: Cluster) -> None:
     early, late = [f"e{i}0" for i in range(300)], [f"l{i}1" for i in range(10200)]
     seal(cluster, "long", early)
     seal(cluster, "long", late)
-    file = write(cluster, "long.csv", "id,truth", *(f"{one},{truth_of(one)}" for one in late + early), f"{late[0]},worn")
+    file = write(
+        cluster, "long.csv", "id,truth", *(f"{one},{truth_of(one)}" for one in late + early), f"{late[0]},worn"
+    )
     said = say(cluster, "answer", cluster.members[0].directory, "--from", file, "--topic", "long", expect=1)
     assert "10499 answers accepted" in said and "long.csv:2: " in said and "long.csv:10502: " in said, said
     assert record(cluster.members[0], "long")["history"][0]["undecided"][1] == 0
@@ -117,33 +199,50 @@ def check_showing(cluster: Cluster) -> None:
     cluster.settle()
     reader, report = cluster.members[2].directory, pathlib.Path(cluster.directory, "record.html")
     said = cluster.run("record", reader, *TOPIC, "--report", str(report))
-    assert "If m0 answers truly" in said and "Of 61 answered questions that were worn, 0 got a wrong verdict" in said, said
+    assert "If m0 answers truly" in said and "Of 61 answered questions that were worn, 0 got a wrong verdict" in said, (
+        said
+    )
     assert "<svg" in report.read_text(encoding="utf-8") and "m3" in report.read_text(encoding="utf-8")
     assert json.loads(cluster.run("record", reader, *TOPIC, "--json"))["answers"] == 120
     assert "not a topic of questions" in cluster.run("record", reader, "--topic", "threats", expect=1)
     for command in "status", "members":
-        assert "topic pumps: 0 of 121 questions decided, at 1 in 10; 121 answered, 0 due" in say(cluster, command, reader)
+        assert "topic pumps: 0 of 121 questions decided, at 1 in 10; 121 answered, 0 due" in say(
+            cluster, command, reader
+        )
     assert "low_credit" in cluster.run("show", reader, "--text", "q119")
     assert "q119" in cluster.run("export", reader, *TOPIC, "--format", "csv")
     assert "has no ballots" in cluster.run("export", reader, *TOPIC, "--format", "ballots", expect=1)
     seal(cluster, "long", ["198.51.100.10"])
     question = read(cluster.members[2], "long", "198.51.100.10")
     assert question["outcome"] == "worn"
-    assert "STIX has no place" in cluster.run("export", reader, question["question"], "--format", "stix", "--hypothesis", "worn", expect=1)
-    assert '"reason": "low_credit"' in cluster.run("watch", reader, *TOPIC, "--after", "start", "--once").replace('":"', '": "')
+    assert "STIX has no place" in cluster.run(
+        "export", reader, question["question"], "--format", "stix", "--hypothesis", "worn", expect=1
+    )
+    assert '"reason": "low_credit"' in cluster.run("watch", reader, *TOPIC, "--after", "start", "--once").replace(
+        '":"', '": "'
+    )
 
 
 def check_asked_questions(cluster: Cluster) -> None:
     """Those have no topic, and a count of their own."""
+
     def missing() -> list[str]:
-        return [one["detail"] for one in cluster.members[0].get("/v1/health")["troubles"] if one.get("cause") == "reports_missing"]
+        return [
+            one["detail"]
+            for one in cluster.members[0].get("/v1/health")["troubles"]
+            if one.get("cause") == "reports_missing"
+        ]
 
     def ask(count: int, reporters: int) -> None:
-        asked = [cluster.members[0].ask(title=f"{reporters} {i}", hypotheses=["a", "b"], deadline=3) for i in range(count)]
+        asked = [
+            cluster.members[0].ask(title=f"{reporters} {i}", hypotheses=["a", "b"], deadline=3) for i in range(count)
+        ]
         for member in cluster.members[:reporters]:
             cluster.wait_until(lambda member=member: member.show(asked[-1]), "it knows the questions")
             member.tell_lines([{"question": one, "observation": "x", "llr": 20} for one in asked])
-        cluster.wait_until(lambda: all(cluster.members[0].show(one)["status"] != "open" for one in asked), "they have ended")
+        cluster.wait_until(
+            lambda: all(cluster.members[0].show(one)["status"] != "open" for one in asked), "they have ended"
+        )
 
     ask(5, 1)
     assert missing() == []
@@ -154,5 +253,13 @@ def check_asked_questions(cluster: Cluster) -> None:
 
 
 with Cluster(4) as group:
-    for check in (check_proposing, check_telling, check_importing, check_answering, check_long_file, check_showing, check_asked_questions):
+    for check in (
+        check_proposing,
+        check_telling,
+        check_importing,
+        check_answering,
+        check_long_file,
+        check_showing,
+        check_asked_questions,
+    ):
         check(group)

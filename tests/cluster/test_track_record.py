@@ -26,18 +26,40 @@ def errors(said: dict[str, Any]) -> list[tuple[int, str]]:
 
 def check_proposals(cluster: Cluster) -> None:
     member, path = cluster.members[0], "/v1/topics/pumps/proposals"
-    for terms, words in [({"checker": "m9"}, 'no member is called "m9"'), ({"early": True}, "early: a topic of questions has no"),
-                         ({"cap": 2}, "cap: a topic"), ({"by_class": True}, "by_class: a topic"), ({"min_support": 2}, "min_support: a"),
-                         ({"checkers": ["m0"]}, "checkers: a topic"), ({"deadline": 0}, "deadline: "), ({"answer_within": 0.5}, "answer_within: "),
-                         ({"waiting_max": 0}, "waiting_max: "), ({"check_one_in": 0}, "check_one_in: "), ({"hypotheses": ["a", "?"]}, '"?"'),
-                         ({"hypotheses": subjects("h", 17)}, "at most 16"), ({"kind": "jury"}, "checker: a jury has no")]:
+    for terms, words in [
+        ({"checker": "m9"}, 'no member is called "m9"'),
+        ({"early": True}, "early: a topic of questions has no"),
+        ({"cap": 2}, "cap: a topic"),
+        ({"by_class": True}, "by_class: a topic"),
+        ({"min_support": 2}, "min_support: a"),
+        ({"checkers": ["m0"]}, "checkers: a topic"),
+        ({"deadline": 0}, "deadline: "),
+        ({"answer_within": 0.5}, "answer_within: "),
+        ({"waiting_max": 0}, "waiting_max: "),
+        ({"check_one_in": 0}, "check_one_in: "),
+        ({"hypotheses": ["a", "?"]}, '"?"'),
+        ({"hypotheses": subjects("h", 17)}, "at most 16"),
+        ({"kind": "jury"}, "checker: a jury has no"),
+    ]:
         assert words in refusal(member, path, TERMS | terms), terms
     for field in "checker", "hypotheses":
-        assert f"MISSING: {field}: " in refusal(member, path, {name: value for name, value in TERMS.items() if name != field})
+        assert f"MISSING: {field}: " in refusal(
+            member, path, {name: value for name, value in TERMS.items() if name != field}
+        )
     adopt(cluster, "pumps")
     topic = member.get("/v1/topics/pumps")
-    assert [topic[name] for name in ("kind", "checker", "check_one_in", "answer_within", "waiting_max")] == ["question", "m0", 1, 604800, 1000]
-    assert [topic["terms"][name] for name in ("one_in", "window", "deadline")] == [20, 600, 86400] and "warning" not in topic
+    assert [topic[name] for name in ("kind", "checker", "check_one_in", "answer_within", "waiting_max")] == [
+        "question",
+        "m0",
+        1,
+        604800,
+        1000,
+    ]
+    assert [topic["terms"][name] for name in ("one_in", "window", "deadline")] == [
+        20,
+        600,
+        86400,
+    ] and "warning" not in topic
     assert "end this one and propose it anew" in refusal(member, path, {"hypotheses": ["sound", "worn"]})
     for terms, is_new in ({"one_in": 10}, True), ({"checker": "m1"}, True), ({"waiting_max": 5}, False):
         assert ("begins a new record" in member.post(path, terms).get("warning", "")) == is_new
@@ -47,15 +69,31 @@ def check_proposals(cluster: Cluster) -> None:
 
 def check_reports(cluster: Cluster) -> None:
     first, head = cluster.members[0], {"topic": "pumps", "subject": "Odd One"}
-    for said, words in [({"loglik": [0, -1]}, "worn=-3.2,sound=0"), ({"llr": 1}, "with the name"), ({"probability": 0.9}, "with the name"),
-                        ({"vote": "worn"}, "with the name"), ({"loglik": {"worn": 0}}, '"sound" is missing'), ({"loglik": {}}, "loglik: "),
-                        ({"loglik": {"worn": 0, "sund": 0}}, '"sund" is none of the topic'), ({"loglik": {"worn": 0, "sound": "nan"}}, 'for "sound"'),
-                        ({"loglik": {"worn": float("nan"), "sound": 0}}, 'for "worn"'), ({"loglik": {"worn": "inf", "sound": 0}}, 'for "worn"'),
-                        ({"loglik": {"worn": "-inf", "sound": "-inf"}}, "above zero"), ({"loglik": {"worn": 0, "sound": 0}, "observation": "x"}, "leave it out")]:
+    for said, words in [
+        ({"loglik": [0, -1]}, "worn=-3.2,sound=0"),
+        ({"llr": 1}, "with the name"),
+        ({"probability": 0.9}, "with the name"),
+        ({"vote": "worn"}, "with the name"),
+        ({"loglik": {"worn": 0}}, '"sound" is missing'),
+        ({"loglik": {}}, "loglik: "),
+        ({"loglik": {"worn": 0, "sund": 0}}, '"sund" is none of the topic'),
+        ({"loglik": {"worn": 0, "sound": "nan"}}, 'for "sound"'),
+        ({"loglik": {"worn": float("nan"), "sound": 0}}, 'for "worn"'),
+        ({"loglik": {"worn": "inf", "sound": 0}}, 'for "worn"'),
+        ({"loglik": {"worn": "-inf", "sound": "-inf"}}, "above zero"),
+        ({"loglik": {"worn": 0, "sound": 0}, "observation": "x"}, "leave it out"),
+    ]:
         assert words in refusal(first, "/v1/evidence", head | said), said
-    assert '"worn" is named twice' in refusal(first, "/v1/evidence", json.dumps(head)[:-1] + ', "loglik": {"worn": 0, "worn": -1}}')
+    assert '"worn" is named twice' in refusal(
+        first, "/v1/evidence", json.dumps(head)[:-1] + ', "loglik": {"worn": 0, "worn": -1}}'
+    )
     assert "only a topic of questions" in refusal(first, "/v1/evidence", report("threats", "x1") | {"observation": "x"})
-    reports = [{"sound": -1000.1234567890123, "worn": -998}, {"worn": 0, "sound": "-inf"}, {"worn": 3, "sound": -1e300}, {"worn": 1, "sound": 1}]
+    reports = [
+        {"sound": -1000.1234567890123, "worn": -998},
+        {"worn": 0, "sound": "-inf"},
+        {"worn": 3, "sound": -1e300},
+        {"worn": 1, "sound": 1},
+    ]
     for member, loglik in zip(cluster.members, reports, strict=True):
         member.post("/v1/evidence?ack=final", head | {"loglik": loglik})
         cluster.settle()
@@ -83,19 +121,43 @@ def check_bad_answers(cluster: Cluster) -> None:
     seal(cluster, "other", ["foreign0"])
     seal(cluster, "pumps", subjects("bad", 4))
     seal(cluster, "pumps", ["open0"], cluster.members[:2])
-    rows = [{"subject": subject, "truth": truth} for subject, truth in [
-        ("open0", "worn"), ("nobody", "worn"), ("bad0", "wrn"), ("bad1", "worn"), ("bad2", "worn"), ("bad1", "sound"), ("bad2", "worn"), ("", "worn")]]
+    rows = [
+        {"subject": subject, "truth": truth}
+        for subject, truth in [
+            ("open0", "worn"),
+            ("nobody", "worn"),
+            ("bad0", "wrn"),
+            ("bad1", "worn"),
+            ("bad2", "worn"),
+            ("bad1", "sound"),
+            ("bad2", "worn"),
+            ("", "worn"),
+        ]
+    ]
     rows.append({"question": read(checker, "other", "foreign0")["question"], "truth": "worn"})
-    assert "NOT_CHECKER" in refusal(cluster.members[1], path, {"answers": rows}) and "UNAUTHORIZED" in refusal(checker, path, {"answers": rows}, False)
+    assert "NOT_CHECKER" in refusal(cluster.members[1], path, {"answers": rows}) and "UNAUTHORIZED" in refusal(
+        checker, path, {"answers": rows}, False
+    )
     assert "answers[1]: truth: " in refusal(checker, path, {"answers": [rows[4], {"subject": "bad3"}]})
     assert "either subject or question" in refusal(checker, path, {"answers": [{"truth": "worn"}]})
     assert "at most 10000" in refusal(checker, path, {"answers": [rows[4]] * 10001})
     assert "not a topic of questions" in refusal(checker, "/v1/topics/threats/answers", {"answers": rows})
     assert record(checker, "pumps")["answers"] == 0
     said = checker.post(path, {"answers": rows})
-    assert errors(said) == [(0, "NOT_SEALED"), (1, "UNKNOWN_QUESTION"), (2, "UNKNOWN_HYPOTHESIS"), (3, "ANSWERED"), (5, "ANSWERED"),
-                            (7, "BAD_VALUE"), (8, "UNKNOWN_QUESTION")], said
-    assert (said["accepted"], said["repeated"], said["refused"][2]["subject"]) == (1, 1, "bad0") and "worn, sound" in said["refused"][2]["detail"]
+    assert errors(said) == [
+        (0, "NOT_SEALED"),
+        (1, "UNKNOWN_QUESTION"),
+        (2, "UNKNOWN_HYPOTHESIS"),
+        (3, "ANSWERED"),
+        (5, "ANSWERED"),
+        (7, "BAD_VALUE"),
+        (8, "UNKNOWN_QUESTION"),
+    ], said
+    assert (said["accepted"], said["repeated"], said["refused"][2]["subject"]) == (
+        1,
+        1,
+        "bad0",
+    ) and "worn, sound" in said["refused"][2]["detail"]
     assert (record(checker, "pumps")["answers"], record(checker, "other")["answers"]) == (1, 0)
     assert errors(answer(cluster, "pumps", ["bad2"], rival_of)) == [(0, "ANSWERED")]
     assert answer(cluster, "pumps", ["bad2"], rival_of, correct=True)["contradicted"] == 1
@@ -109,17 +171,26 @@ def check_answer_in_flight(cluster: Cluster) -> None:
     for member in cluster.members[2:]:
         member.kill(signal.SIGTERM)
     assert checker.post(path, {"answers": [{"subject": "bad3", "truth": "sound"}]})["accepted"] == 1
+    assert checker.post(path, {"answers": [{"subject": "bad2", "truth": "sound"}], "correct": True})["accepted"] == 1
+    undone = checker.post(path, {"answers": [{"subject": "bad2", "truth": "worn"}], "correct": True})
+    assert errors(undone) == [(0, "ANSWERED")], "the state has this answer, but won't keep it"
     for _ in range(2):
-        assert checker.post(path, {"answers": [{"subject": "bad3", "truth": "sound"}], "correct": True})["repeated"] == 1
+        assert (
+            checker.post(path, {"answers": [{"subject": "bad3", "truth": "sound"}], "correct": True})["repeated"] == 1
+        )
         said = checker.post(path, {"answers": [{"subject": "bad3", "truth": "worn"}]})
         assert errors(said) == [(0, "ANSWERED")] and "on its way" in said["refused"][0]["detail"]
         checker.kill()
         checker.start()
-        cluster.wait_until(lambda: checker.post(path, {"answers": [{"subject": "bad3", "truth": "sound"}]}), "it knows its answer again")
+        cluster.wait_until(
+            lambda: checker.post(path, {"answers": [{"subject": "bad3", "truth": "sound"}]}),
+            "it knows its answer again",
+        )
     for member in cluster.members[2:]:
         member.start()
     cluster.await_links(cluster.members)
     cluster.settle()
+    assert answer(cluster, "pumps", ["bad2"], correct=True)["accepted"] == 1
     assert [one["answered"] for one in record(checker, "pumps")["hypotheses"]] == [1, 1]
 
 
@@ -138,12 +209,17 @@ def check_earning(cluster: Cluster) -> None:
     position = reader.get("/v1/verdicts?topic=pumps")["position"]
     seal(cluster, "pumps", subjects("good", 10))
     verdicts = reader.get(f"/v1/verdicts?topic=pumps&after={position}")["verdicts"]
-    assert {(one["subject"], one["outcome"], one["reason"]) for one in verdicts} == {(one, truth_of(one), None) for one in subjects("good", 10)}
+    assert {(one["subject"], one["outcome"], one["reason"]) for one in verdicts} == {
+        (one, truth_of(one), None) for one in subjects("good", 10)
+    }
     assert all("odds" not in one and len(one["reports"]) == 4 for one in reader.get("/v1/topics/pumps/cases")["cases"])
     assert "has none" in refusal(reader, "/v1/topics/pumps/table?ballots=true")
     before = record(reader, "pumps")
     restart(cluster, reader)
-    assert record(reader, "pumps")["hypotheses"] == before["hypotheses"] and len(due(reader, "pumps")) == before["waiting"] == 10
+    assert (
+        record(reader, "pumps")["hypotheses"] == before["hypotheses"]
+        and len(due(reader, "pumps")) == before["waiting"] == 10
+    )
     assert 'credimus_track_questions{topic="pumps",state="waiting"} 10' in reader.metrics()
 
 
@@ -151,9 +227,14 @@ def check_holding_back(cluster: Cluster) -> None:
     reader, good = cluster.members[1], subjects("good", 10)
     adopt(cluster, "pumps", waiting_max=10)
     seal(cluster, "pumps", ["full0"])
-    assert read(reader, "pumps", "full0")["reason"] == "too_many_waiting" and list(causes(reader, "pumps")) == ["track_waiting"]
+    assert read(reader, "pumps", "full0")["reason"] == "too_many_waiting" and list(causes(reader, "pumps")) == [
+        "track_waiting"
+    ]
     assert answer(cluster, "pumps", good, rival_of)["contradicted"] == 10
-    assert "5 of 68 questions that were worn got a wrong verdict, and 1 in 20 takes 32 more" in causes(reader, "pumps")["track_over_bound"]
+    assert (
+        "5 of 68 questions that were worn got a wrong verdict, and 1 in 20 takes 32 more"
+        in causes(reader, "pumps")["track_over_bound"]
+    )
     answer(cluster, "pumps", [*good, "full0"], correct=True)
     assert causes(reader, "pumps") == {}
     seal(cluster, "pumps", subjects("taught", 200))  # the slips have raised the thresholds
@@ -180,7 +261,9 @@ def check_refusal_on_execution(cluster: Cluster) -> None:
     rows = [{"subject": "nobody", "truth": "worn"}, {"subject": "foreign0", "truth": "worn"}]
     accepted = "credimus_http_items_accepted_total"
     before = [line for line in checker.metrics().splitlines() if line.startswith(accepted)]
-    connection.request("POST", "/v1/topics/other/answers", json.dumps({"answers": rows}), {"Authorization": f"Bearer {checker.token}"})
+    connection.request(
+        "POST", "/v1/topics/other/answers", json.dumps({"answers": rows}), {"Authorization": f"Bearer {checker.token}"}
+    )
     cluster.wait_until(lambda: before[0] not in checker.metrics().splitlines(), "the answer is in the lane")
     for member in cluster.members[2:]:
         member.start()
@@ -208,7 +291,9 @@ def check_draw(cluster: Cluster) -> None:
 
 def check_limited_token(cluster: Cluster) -> None:
     checker = cluster.members[0]
-    token = json.loads(cluster.run("token", "add", checker.directory, "site", "--role", "write", "--topics", "drawn", "--json"))["token"]
+    token = json.loads(
+        cluster.run("token", "add", checker.directory, "site", "--role", "write", "--topics", "drawn", "--json")
+    )["token"]
     assert checker.post("/v1/topics/drawn/answers", {"answers": []}, token=token)["accepted"] == 0
     for path, body in ("answers", {"answers": []}), ("due", None), ("record", None):
         assert "NOT_ALLOWED" in refusal(checker, f"/v1/topics/pumps/{path}", body, token)
@@ -229,11 +314,15 @@ def check_successor(cluster: Cluster) -> None:
     cluster.await_links(cluster.members)
     cluster.settle()
     assert all(record(checker, "pumps")[name] == before[name] for name in ("hypotheses", "members", "since", "waiting"))
-    assert [one["question"] for one in due(checker, "pumps")] == [one["question"] for one in waiting] and before["waiting"] == 4
+    assert [one["question"] for one in due(checker, "pumps")] == [one["question"] for one in waiting] and before[
+        "waiting"
+    ] == 4
     assert checker.post("/v1/evidence?atomic=false", report("pumps", some[0]))["accepted"] == 0
     assert answer(cluster, "pumps", some)["accepted"] == 4 and answer(cluster, "pumps", ["taught0"])["refused"] == []
     seal(cluster, "pumps", ["heir0"])
-    assert read(checker, "pumps", "heir0")["outcome"] == "worn" and [one["subject"] for one in due(checker, "pumps")] == ["heir0"]
+    assert read(checker, "pumps", "heir0")["outcome"] == "worn" and [
+        one["subject"] for one in due(checker, "pumps")
+    ] == ["heir0"]
 
 
 def check_absences(cluster: Cluster) -> None:
@@ -244,15 +333,31 @@ def check_absences(cluster: Cluster) -> None:
     assert "no reports in time from m2, m3" in causes(reader, "quiet")["station_silent"]
     assert "m2, m3" in cluster.run("status", reader.directory, "--check", expect=1)
     assert "too late" in refusal(cluster.members[2], "/v1/evidence", report("quiet", "q0"))
-    assert cluster.members[3].post("/v1/topics/quiet/answers", {"answers": [{"subject": "q0", "truth": "worn"}]})["not_due"] == 1
+    assert (
+        cluster.members[3].post("/v1/topics/quiet/answers", {"answers": [{"subject": "q0", "truth": "worn"}]})[
+            "not_due"
+        ]
+        == 1
+    )
     roster.propose(cluster, cluster.members, reader.status()["epoch"], change="remove", member="m3")
     assert "m3 is no member" in causes(reader, "quiet")["track_no_checker"]
     assert record(reader, "pumps")["answers"] > 100
 
 
 with Cluster(4) as group:
-    for check in (check_proposals, check_reports, check_bad_answers, check_answer_in_flight, check_earning, check_holding_back,
-                  check_refusal_on_execution, check_draw, check_limited_token, check_successor, check_absences):
+    for check in (
+        check_proposals,
+        check_reports,
+        check_bad_answers,
+        check_answer_in_flight,
+        check_earning,
+        check_holding_back,
+        check_refusal_on_execution,
+        check_draw,
+        check_limited_token,
+        check_successor,
+        check_absences,
+    ):
         check(group)
 
 with Cluster(1, rules=12) as group:

@@ -38,8 +38,9 @@ def seal(cluster: Cluster, topic: str, some: list[str], members: Iterable[Member
     cluster.settle()
 
 
-def answer(cluster: Cluster, topic: str, some: list[str], say: Callable[[str], str | None] = truth_of,
-           **more: object) -> dict[str, Any]:
+def answer(
+    cluster: Cluster, topic: str, some: list[str], say: Callable[[str], str | None] = truth_of, **more: object
+) -> dict[str, Any]:
     rows = [{"subject": one, "truth": say(one)} for one in some]
     said = cluster.members[0].post(f"/v1/topics/{topic}/answers?ack=final", {"answers": rows} | more)
     cluster.settle()

@@ -105,7 +105,7 @@ static void topic_print_adopted(const json_t *topic) {
         (void)printf("%lld listed and %lld disputed, of %lld with reports\n", reply_whole(topic, "listed"),
                      reply_whole(topic, "disputed"), reply_whole(topic, "subjects"));
     else if (strcmp(kind, "question") == 0)
-        (void)printf("a topic of questions, with %lld open or recent ones\n", reply_whole(topic, "subjects"));
+        (void)printf("a topic of questions, with %lld open or recent\n", reply_whole(topic, "subjects"));
     else
         (void)printf("a %s, with %lld open or recent %s\n", screen_name(kind), reply_whole(topic, "subjects"),
                      strcmp(kind, "jury") == 0 ? "cases" : "rounds");

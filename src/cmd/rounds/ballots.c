@@ -83,9 +83,8 @@ static int ballots_take_page(struct ballots_run *run, const json_t *page) {
         return command_refuse(run->output.invocation, status_name(STATUS_BAD_FORMAT),
                               "the member's answer is not the next page of cases");
     if (json_object_get(json_array_get(json_object_get(page, "cases"), 0), "reports") != NULL)
-        return command_refuse(
-            run->output.invocation, status_name(STATUS_CONFLICT),
-            "a topic of questions has no ballots; `credimus show` and `credimus why` have the reports on a question");
+        return command_refuse(run->output.invocation, status_name(STATUS_CONFLICT),
+                              "a topic of questions has no ballots; `credimus show` has the reports on a question");
     if (run->position[0] == '\0') run->end = (uint64_t)reply_whole(page, "sealed");
     run->is_done = !has_more || run->reached >= run->end;
     int code = ballots_write(run, page);

@@ -38,6 +38,9 @@ void truths_free(struct truths *truths) {
 
 /* Judging. */
 
+static const char truths_on_its_way[] =
+    "another answer to this question is on its way; it can be corrected in a moment";
+
 struct truths_topic {
     struct http *http;
     const struct record_topic *record;
@@ -70,6 +73,15 @@ static bool truths_is_of_topic(const struct truths_topic *topic, const struct wa
            first.topic == one->topic;
 }
 
+/* Whether any answer to this item's question is in the lane, and not executed yet. */
+static bool truths_is_in_flight(const struct http *http, const struct item *item) {
+    const struct hashed_item hashed = hashed_item_of(item, slice_of("", 0));
+    struct dedup_place place;
+    struct replica_lane lane;
+    replica_lane(http_replica(http), http->self, &lane);
+    return dedup_find(&http->index->dedup, &hashed, &place) != DEDUP_UNKNOWN && place.seq > lane.committed_seq;
+}
+
 /* Only a row that replaces an answer is sent as a correction, so that a retry has the same bytes with and without `correct`. */
 static enum status truths_judge_waiting(const struct truths_topic *topic, const struct waiting_question *one,
                                         struct truth_row *row) {
@@ -80,6 +92,8 @@ static enum status truths_judge_waiting(const struct truths_topic *topic, const 
     const struct item item = {.kind = ITEM_TRUTH, .truth = row->truth};
     const enum status status =
         machine_check_item(http_machine(topic->http), topic->http->self, &item, slice_of(NULL, 0));
+    if (status == STATUS_DUPLICATE && truths_is_in_flight(topic->http, &item))
+        return truths_refuse(row, STATUS_ANSWERED, truths_on_its_way);
     if (status != STATUS_ANSWERED) return status;
     return truths_refuse(
         row, status,
@@ -145,9 +159,7 @@ static enum status truths_submit(struct request *request, struct truths *truths)
         if (row->fate != STATUS_OK) continue;
         row->fate = writes_submit_once(request, &(struct item){.kind = ITEM_TRUTH, .truth = row->truth}, &row->place);
         if (row->fate == STATUS_CONFLICT)
-            row->fate =
-                truths_refuse(row, STATUS_ANSWERED,
-                              "another answer to this question is on its way; it can be corrected in a moment");
+            row->fate = truths_refuse(row, STATUS_ANSWERED, truths_on_its_way);
         else if (row->fate != STATUS_DUPLICATE)
             TRY(row->fate);
     }
