@@ -50,7 +50,7 @@ const olderModes = () => [
 
 const boundedRule = () => onlyIf('mode', 'median',
   choice({ type: 'checkbox', name: 'independent' }, 'The members’ evidence is independent', 'Then it adds up, and decides sooner. Leave this off if they may have seen the same things.'),
-  hint('If honest members report true likelihoods, at most 1 question in 99 gets a wrong verdict, whatever liars below a third say.'));
+  hint('If honest members report true likelihoods, which nobody has tested, at most 1 question in 99 gets a wrong verdict, whatever liars below a third say.'));
 
 const olderRules = () => [choices('Where does the evidence come from?', olderModes()),
   html('p', { class: 'notice' }, `For verdicts with a bounded error, the group has to move to rules ${RULES_TRIMMED}. Its operators each run `,

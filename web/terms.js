@@ -7,16 +7,20 @@ import { accuracyOf } from './verify.js';
 /** @import { Question, Terms } from './model.js' */
 
 export const NO_BOUND = 'This is a plain jury, so it has no bound on wrong verdicts.';
+const SENTENCE_SIZE = 128;
 const WHO_REPORTS = { 0: 'A quorum', 256: 'All members, or a quorum by the deadline' };
 
 /** @param {number} members */
 export const liarsAmong = (members) => Math.floor((members - 1) / 3);
 
-/** It counts all that was asked, not the verdicts. @type {(what: 'question' | 'case', oneIn: number, members: number) => string} */
+/** It counts all that was asked, not the verdicts. As in libcredimus, the longest go without the noun.
+ *  @type {(what: 'question' | 'case', oneIn: number, members: number) => string} */
 export function boundSentence(what, oneIn, members) {
   const liars = liarsAmong(members);
-  return `At most 1 ${what} in ${figure(oneIn)} gets a wrong verdict, ${
+  const start = what === 'question' ? 'If likelihoods are true, which nobody has tested, at most' : 'At most';
+  const whole = `${start} 1 ${what} in ${figure(oneIn)} gets a wrong verdict, ${
     liars > 0 ? `even if ${liars} of ${members} members ${liars === 1 ? 'lies' : 'lie'}` : 'if no member lies'}.`;
+  return whole.replace(/,(?=\d)/g, '').length < SENTENCE_SIZE ? whole : whole.replace(' members', '');
 }
 
 /** @type {(terms: Terms, hypotheses: string[], lifetime: number, early: boolean) => HTMLElement} */

@@ -89,7 +89,7 @@ struct credimus_question {
     const int64_t *prior;          /* a log-probability for each; NULL: all are equal */
     uint64_t deadline_us;          /* from when a third have reported; 0: a day, or an hour if it waits for all */
     uint32_t hypotheses_count;     /* 2 to CREDIMUS_HYPOTHESES_MAX */
-    uint32_t one_in;               /* at most 1 question in so many gets a wrong verdict: 2 to a million; 0: 99 */
+    uint32_t one_in;               /* the untested bound of struct credimus_promise: 2 to a million; 0: 99 */
     uint32_t is_independent;       /* not 0: no two members share evidence, so it adds up and decides sooner */
     uint32_t waits_for_all;        /* not 0: until the deadline, a verdict needs a report from every member */
 };

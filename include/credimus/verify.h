@@ -209,7 +209,7 @@ struct credimus_total {
     char name[CREDIMUS_NAME_SIZE]; /* empty in a table, and if the place may have changed hands since */
 };
 
-/* At most 1 question in `one_in` gets a wrong verdict, even if `liars` of the `members` lie, as long as the `assumption` holds. */
+/* If the `assumption` holds, which nobody has tested, at most 1 question in `one_in` gets a wrong verdict, even if `liars` of the `members` lie. */
 struct credimus_promise {
     int64_t lead; /* of the leader, in 1e-9 nat; it may be below 0, and stops at 2^61 in size */
     /* Textbook Bayes, which one liar can set at will: each hypothesis against the likeliest, in 1e-9 nat, down to -2^61. Unless
@@ -224,8 +224,7 @@ struct credimus_promise {
     uint32_t rival;                                     /* the one against which the lead is least */
     uint32_t totals_count;                              /* the other members are silent, and rank as zeros */
     struct credimus_total totals[CREDIMUS_MEMBERS_MAX]; /* ascending */
-    char text
-        [CREDIMUS_SENTENCE_SIZE]; /* "At most 1 question in 99 gets a wrong verdict, even if 3 of 10 members lie." */
+    char text[CREDIMUS_SENTENCE_SIZE]; /* that promise as a sentence, with its condition first */
 };
 
 /* Like credimus_judge_claim, and also writes `promise` for CREDIMUS_HOLDS. Only questions in the modes median and independent

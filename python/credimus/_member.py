@@ -111,8 +111,9 @@ class Member:
         Args:
             title: What is asked.
             hypotheses: 2 to 64 answers, exactly one of which is true.
-            one_in: At most 1 question in so many gets a wrong verdict, and no member owns this one: it is shared only
-                under the same title, and ends only with its verdict or its deadline (default: a day).
+            one_in: If likelihoods are true, which nobody has tested, at most 1 question in so many gets a wrong
+                verdict. No member owns this one: it is shared only under the same title, and ends only with its
+                verdict or its deadline (default: a day).
             independent: No two members share evidence, so it adds up and decides sooner.
             evidence: An older mode, in which members look at the "same" thing, or each has its "own" evidence.
             tolerance: How much more or less still counts as the same number.

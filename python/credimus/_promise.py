@@ -28,9 +28,10 @@ class Total(Struct, frozen=True):
 
 
 class Promise(Struct, frozen=True):
-    """At most 1 question in `one_in` gets a wrong verdict, even if `liars` of the `members` lie.
+    """If the `assumption` holds, which nobody has tested, at most 1 question in `one_in` gets a wrong verdict.
 
-    That rests on the `assumption`.
+    That is so even if `liars` of the `members` lie.
+
     Attributes:
         text: That promise as a sentence.
         lead_quanta: The cautious log-odds of the `leader`, in 1e-9 nat; it may be below 0.

@@ -4,7 +4,7 @@ import {
   DESKTOP, api, count, edit, faultsOfViews, fetchPatiently, go, linkTo, load, pageTest, press, see, seeCount, seeTexts, shot, signIn, world,
 } from './page/harness.mjs';
 
-const PROMISE = 'At most 1 question in 99 gets a wrong verdict, even if 2 of 7 members lie.';
+const PROMISE = 'If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict, even if 2 of 7 members lie.';
 const pathOf = (name) => `questions/${world.asked[name]}`;
 
 async function receive(page, name) {
@@ -117,7 +117,7 @@ pageTest('a received certificate has the promise, or the warnings of the command
   await seeTexts(page, '.kept bdi', ['m2']);
   assert.doesNotMatch(await page.locator('#claim').textContent(), /Support|could have made/);
   await receive(page, 'open');
-  await see(page, '#claim', /There is no verdict.*At most 1 question/);
+  await see(page, '#claim', /There is no verdict.*If likelihoods are true, which nobody has tested, at most 1 question/);
   await receive(page, 'capped');
   await see(page, '#claim', /2 of 7 members could have made this answer, since its support is [12]\..*cut off the evidence of 3 members/);
 });
@@ -213,6 +213,6 @@ pageTest('a member that is alone reports, retracts and decides from the page', a
   await press(page, 'Retract');
   await see(page, '.headline', 'No answer yet');
   await report('at noon', 'warm', '1000');
-  await see(page, '#certificate', 'At most 1 question in 99 gets a wrong verdict, if no member lies.');
+  await see(page, '#certificate', 'If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict, if no member lies.');
   await seeTexts(page, '.totals li', ['m0+6.9 kept']);
 });

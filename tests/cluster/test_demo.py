@@ -113,7 +113,8 @@ def check_short_story():
     check_size(said)
     check_said(said, "1. Eight members face a question",
                "tails | heads", f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads",
-               "1 question in 99 gets a wrong verdict, even if 2 of 8",
+               "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict",
+               "even if 2 of 8",
                "the verdict heads tails heads heads tails tails heads tails tails heads heads tails",
                f"weight of m0 and m1{' 1.00' * 6} 0.83 0.67 0.50 0.33 0.17 0.00", f"weight of the others{' 1.00' * 12}",
                "m0, m1 keep opposing verdicts", "OK a report by m0", "observation flip 500", "signed vector clock", "REFUSED forged-lie.cert",

@@ -15,7 +15,10 @@ from typing import Any
 from cluster import Cluster, Refused, dice
 from roster import propose
 
-PROMISE = "At most 1 question in 99 gets a wrong verdict, even if 1 of 4 members lies."
+PROMISE = (
+    "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict, "
+    "even if 1 of 4 members lies."
+)
 FLIP, DECIDE_AT, ROUNDS = 0.405465108, math.log(99), 300
 
 

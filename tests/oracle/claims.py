@@ -163,7 +163,7 @@ def promised(**changes: object) -> str:
 
 def promises() -> Iterator[Case]:
     """The sentences and the places that are kept are worked out by hand."""
-    start = "At most 1 question in 99 gets a wrong verdict"
+    start = "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict"
     usual, far = f"{start}, even if 1 of 4 members lies.", [-INT_MAX, INT_MAX, INT_MAX - 1, 0]
     three = ["yes", "no", "edge"]
     widest = {"hypotheses": [f"{j}" for j in range(64)], "prior": [0] * 64, "odds": [0] + [-9 * NAT] * 63}
@@ -184,7 +184,7 @@ def promises() -> Iterator[Case]:
         ("at its widest", f"{start}, even if 85 of 256 members lie.", [128], widest),
         ("of one member", f"{start}, if no member lies.", [0], {"members": 1, "totals": [6 * NAT]}),
         ("just short of 99 to 1", usual.replace("99", "98"), [2], {"decide_at": DECIDE_AT - 1}),
-        ("of the highest decide-at", usual.replace("99", "1000000000"), [2],
+        ("of the highest decide-at", usual.replace("99", "1000000000").replace(" members", ""), [2],
          {"decide_at": 50_000 * NAT, "lead": INT_MAX}),
         ("of the lowest decide-at", "Its decide-at is so low that a verdict may be wrong more often than right.", [2],
          {"decide_at": 1}),

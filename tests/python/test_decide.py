@@ -69,7 +69,8 @@ class Tables(unittest.TestCase):
             got.explain().splitlines(),
             [
                 "decided: yes",
-                "At most 1 question in 99 gets a wrong verdict, even if 1 of 4 members lies.",
+                "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict, "
+                "even if 1 of 4 members lies.",
                 "This assumes that honest members report true likelihoods. "
                 "One member's reports are added up as independent, and so are different members' totals.",
                 "Textbook Bayes, taking every member at its word, would give: no, above 99.99 %.",

@@ -42,7 +42,7 @@ enum {
 static const struct option_spec options[] = {
     {"title", "TEXT", "the question", 0},
     {"hypotheses", "A,B,...", "2 to 64 answers, exactly one of which is true", 0},
-    {"one-in", "K", "at most 1 question in K gets a wrong verdict, and no member owns this one", 0},
+    {"one-in", "K", "if likelihoods are true, which nobody tests, at most 1 question in K gets a wrong verdict; no member owns this one", 0},
     {"prior", "P,...", "their probabilities before any evidence (default: equal)", 0},
     {"independent", NULL, "the members' evidence is independent, so add it up; this decides sooner", 0},
     {"evidence", "same|own",
@@ -275,7 +275,8 @@ const struct command command_ask = {
     .arguments = "MEMBER_DIR",
     .help = "Ask the group a question and print its id",
     .more =
-        "If honest members report true likelihoods, at most 1 question in 99 gets a wrong verdict, whatever liars below a third say.\n"
+        "If honest members report true likelihoods, which nobody has tested, at most 1 question in 99 gets a wrong verdict, whatever liars below a third say. "
+        "A topic of questions earns its bound from answers instead: see `credimus backtest`.\n"
         "The id depends only on the question's content, so asking twice changes nothing. "
         "But with --about and without --one-in, the first asker words the question and can close it, and asking after its end starts a new round.\n"
         "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, and it counts once. "

@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "belief/questions/trimmed.h"
 
+/* The public struct has a fixed room for the sentence, so beside the longest numbers it goes without the noun. */
 static void promise_put_liars(struct writer *writer, uint32_t members) {
     uint32_t liars = members > 0 ? quorum_minority(members) : 0;
     if (liars == 0) {
@@ -13,7 +14,9 @@ static void promise_put_liars(struct writer *writer, uint32_t members) {
     writer_put_decimal(writer, liars);
     writer_put_text(writer, " of ");
     writer_put_decimal(writer, members);
-    writer_put_text(writer, liars == 1 ? " members lies." : " members lie.");
+    const char *noun = " members", *verb = liars == 1 ? " lies." : " lie.";
+    if (writer->bytes + strlen(noun) + strlen(verb) < writer->capacity) writer_put_text(writer, noun);
+    writer_put_text(writer, verb);
 }
 
 static const char *promise_spell(const char *start, uint32_t one_in, uint32_t members,
@@ -34,7 +37,7 @@ static const char *promise_spell(const char *start, uint32_t one_in, uint32_t me
 
 const char *promise_sentence(const struct record_belief *belief, uint32_t members,
                              char buffer[PROMISE_SENTENCE_BYTES]) {
-    return promise_spell("At most 1 question in ", trimmed_one_in(belief->terms.decide_at), members, buffer);
+    return promise_spell(PROMISE_CONDITION ", at most 1 question in ", trimmed_one_in(belief->terms.decide_at), members, buffer);
 }
 
 const char *promise_of_cases(uint32_t one_in, bool is_by_class, uint32_t members,

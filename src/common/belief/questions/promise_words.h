@@ -7,7 +7,10 @@
 
 enum { PROMISE_SENTENCE_BYTES = 128 };
 
-/* "At most 1 question in 99 gets a wrong verdict, even if 3 of 10 members lie." `members` are those of the belief's promise.
+/* No answer ever checks an asked question, so its bound never stands without this. */
+#define PROMISE_CONDITION "If likelihoods are true, which nobody has tested"
+
+/* That, and then ", at most 1 question in 99 gets a wrong verdict, even if 3 of 10 members lie." `members` are those of the belief's promise.
  * Returns `buffer`. */
 const char *promise_sentence(const struct record_belief *belief, uint32_t members,
                              char buffer[PROMISE_SENTENCE_BYTES]);
