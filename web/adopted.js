@@ -1,6 +1,6 @@
 // What the views of topics share: a topic's marking and terms, and the proposals to change them.
-import { card, facts, folded, hint, html, theirList } from './dom.js';
-import { durationOf, plural, probability, sentence } from './format.js';
+import { card, facts, folded, hint, html, theirList, theirs } from './dom.js';
+import { durationOf, figure, plural, probability, sentence } from './format.js';
 import { group } from './group.js';
 import { readTopics } from './model.js';
 import { readJson } from './net.js';
@@ -31,6 +31,8 @@ export const topicTerms = (topic) => [
   facts({
     Ballots: topic.kind === 'jury' && (topic.secret ? 'Secret until voting closes' : 'Open'),
     ...(topic.checkers && { Checkers: theirList(topic.checkers.members), 'A check lapses after': durationOf(topic.checkers.time_limit) }),
+    ...(topic.checker && { Checker: theirs(topic.checker), Answered: topic.check_one_in > 1 ? `One drawn question in ${figure(topic.check_one_in)}` : 'Every question',
+      'Overdue after': durationOf(topic.answer_within), 'Verdicts that may wait': figure(topic.waiting_max) }),
     'A round lasts': topic.period && durationOf(topic.period),
     'Tolerance grows to': topic.relative_tolerance > 0 && `${probability(topic.relative_tolerance)} of the value`,
   }),

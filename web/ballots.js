@@ -1,8 +1,9 @@
-// One case of a calibrated jury: why it got a verdict or none, and who voted how.
+// One case, of a calibrated jury or a topic of questions: why it got a verdict or none, and who said what.
 import { answerOf, roundWait, statusChip } from './belief.js';
 import { boundNote, contradicts, exact, oddsNote } from './case.js';
 import { certificateCard, forgeryWarning } from './certificate.js';
 import { card, hint, html, render, table, theirs } from './dom.js';
+import { certifiedRecord, REASON_TEXTS } from './earned.js';
 import { figure, timeOf } from './format.js';
 import { group } from './group.js';
 import { immediateHint, loadJuries } from './jurors.js';
@@ -28,13 +29,25 @@ function ballotsCard({ ballots, outcome, jury }) {
 const caseCard = (question, jury) => card('belief', 'The jury’s answer', html('p', { class: 'headline' }, html('span', {}, answerOf(question))),
   question.isOpen ? roundWait(question) : oddsNote(question.jury), immediateHint(jury), boundNote(question.jury, question.jury.members || group.members.length));
 
+/** @param {Question} question */
+const trackedCards = (question) => [
+  card('belief', 'The group’s answer', html('p', { class: 'headline' }, html('span', {}, answerOf(question))),
+    question.isOpen && (roundWait(question) || hint('This question still takes reports.')),
+    question.reason && html('p', { class: 'notice' }, `There is no verdict, since ${REASON_TEXTS[question.reason]}.`),
+    question.outcome !== null && html('p', {}, 'This verdict rests on the track record of ', topicLink(question), ', which its certificate carries.')),
+  question.reports?.length > 0 && card('reports', 'Reports', table(['Member', 'Favours', 'By'], question.reports.map(({ name, favours, nats }) =>
+    [theirs(name), favours === null ? html('i', {}, 'none') : theirs(favours), `${Number(nats.toFixed(1))} nats`])), hint('These rest on this member’s word. A report counts for at most 8 nats.'))];
+
+/** @param {any} result of the verifier */
+const certifiedNotes = ({ belief }) => (belief.isTracked ? belief.record && certifiedRecord(belief) : hint('The ballots rest on this member’s word.'));
+
 /** @type {(question: Question, jury?: import('./jurors.js').Jury) => HTMLElement[]} */
 const caseParts = (question, jury) => [
   html('div', { class: 'stack head' }, html('h1', {}, exact(question.subject)),
     html('p', { class: 'actions soft' }, statusChip(question), html('span', {}, 'In ', topicLink(question)),
       !question.isOpen && `Sealed ${timeOf(question.standing.since_us / 1000)}`), forgeryWarning(question)),
-  html('div', { class: 'columns' }, html('div', { class: 'stack' }, caseCard(question, jury), ballotsCard(question)),
-    html('div', { class: 'stack' }, certificateCard(question, () => hint('The ballots rest on this member’s word.')),
+  html('div', { class: 'columns' }, html('div', { class: 'stack' }, question.jury ? [caseCard(question, jury), ballotsCard(question)] : trackedCards(question)),
+    html('div', { class: 'stack' }, certificateCard(question, certifiedNotes),
       card('terms', 'Terms', termsFacts(question.terms, question))))];
 
 /** @param {string} id @returns {import('./app.js').View} */
@@ -49,8 +62,8 @@ export function caseView(id) {
     title: () => shown?.title ?? 'Not found',
     async load() {
       const question = await readJson(`/v1/questions/${id}`).then(readQuestion, (error) => (error.code === 404 ? null : Promise.reject(error)));
-      shown = question?.jury && question.question === id ? question : null;
-      jury = shown ? (await loadJuries()).get(shown.topic) : undefined;
+      shown = question?.isCase && question.question === id ? question : null;
+      jury = shown?.jury ? (await loadJuries()).get(shown.topic) : undefined;
     },
     draw: () => render(element, shown ? caseParts(shown, jury)
       : html('div', { class: 'empty' }, html('h1', {}, 'Case not found'), html('a', { href: '#/' }, 'See all topics'))),

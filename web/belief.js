@@ -48,7 +48,7 @@ export function answerOf(question) {
   if (outcome !== null) return html('strong', {}, number ? amount(question, outcome) : verdictOf(question));
   if (number?.value) return [soft('About '), amount(question, number.value)];
   if (hasLeader(question)) return [soft(isOpen ? 'Leaning ' : 'Leaned '), theirs(hypotheses[top])];
-  if (contributors > 0 && !question.promise && !question.jury) return soft('Evenly split');
+  if (contributors > 0 && !question.promise && !question.isCase) return soft('Evenly split');
   if (isOpen && question.standing?.since_us > 0) return soft('No current answer');
   return soft(isOpen ? 'No answer yet' : 'No answer');
 }

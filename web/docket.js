@@ -1,12 +1,15 @@
 // A calibrated jury seals more cases than anybody reads. This shows a few at a time: as the member lists them, or as a table's
 // certificate proves them.
 import { boundNote, contradicts, exact, reached } from './case.js';
+import { requestedCard } from './certified.js';
 import { folded, hint, html, table, theirs } from './dom.js';
 import { certifiedRecord } from './earned.js';
+import { field, form, input } from './form.js';
 import { figure, plural, timeOf } from './format.js';
 import * as is from './model.js';
 import { readJson } from './net.js';
 import './rows.js';
+import { fetchAndCheck, signedCheck } from './trust.js';
 
 const readCases = is.object({
   sealed: is.count, kept_after: is.count, more: is.isTrue,
@@ -15,12 +18,13 @@ const readCases = is.object({
 /** @typedef {ReturnType<typeof readCases>['cases'][0]} Case */
 
 const ROWS_SHOWN = 25;
+const CASES_VERIFIED = 20000; // A browser hashes one row after another.
 
 /** @type {(topic: string, query: string) => Promise<ReturnType<typeof readCases>>} */
 export const loadCases = async (topic, query) => readCases(await readJson(`/v1/topics/${topic}/cases?${query}`));
 
 /** @param {string | null} outcome */
-const verdictOf = (outcome) => (outcome === null ? html('span', { class: 'chip' }, 'Undecided') : html('strong', {}, theirs(outcome)));
+export const verdictOf = (outcome) => (outcome === null ? html('span', { class: 'chip' }, 'Undecided') : html('strong', {}, theirs(outcome)));
 
 /** @param {Case} one */
 function caseRow({ question, subject, outcome, odds, ballots, time }) {
@@ -66,3 +70,20 @@ export function certifiedCases({ belief, table: { after, until, rows, oneIn, mem
         [exact(row.subject), verdictOf(row.outcome), reached(row.odds), `${row.ballots}${row.late ? ` + ${row.late} late` : ''}`]))),
   ];
 }
+
+/** A form's values are trimmed, so this reads the field itself. @param {string} name @param {string} noun */
+export function subjectForm(name, noun) {
+  const subject = input('subject', { required: true, maxlength: 400 });
+  const element = form('Find', async () => {
+    location.hash = `#/cases/${is.readQuestion(await readJson(`/v1/topics/${name}/question?subject=${encodeURIComponent(subject.value)}`)).question}`;
+    return null;
+  }, field(`A ${noun}’s exact subject`, subject));
+  element.classList.add('inline');
+  return html('div', { class: 'card' }, element);
+}
+
+/** The rows of an early jury don't count its late ballots. @param {string} name @param {string} nouns @param {() => boolean} isEarly */
+export const tableCard = (name, nouns, isEarly) => requestedCard(name, 'table', `It proves up to ${figure(CASES_VERIFIED)} recent ${nouns}, and that no sealed one between them was left out.`,
+  () => fetchAndCheck(`/v1/topics/${name}/table?limit=${CASES_VERIFIED}${isEarly() ? '&ballots=true' : ''}`, { claim: 'table', topic: name },
+    (result) => ({ ...signedCheck(result, 'this table'), result })),
+  ({ result }) => result && certifiedCases(result));

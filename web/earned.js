@@ -30,8 +30,8 @@ function scopeLine({ terms, sinceUs, waiting, counts }) {
       : `${plural(Number(waiting), 'verdict awaits its answer', 'verdicts await their answers')}, and ${plural(overdue, 'is', 'are')} overdue.`);
 }
 
-/** @param {any} belief a sealed question, from the verifier */
-export const certifiedRecord = ({ record, terms, hypotheses }) => html('div', { id: 'record', class: 'stack' },
+/** @param {any} belief a sealed question, from the verifier @param {string | null} id null where a view has several */
+export const certifiedRecord = ({ record, terms, hypotheses }, id = 'record') => html('div', { id, class: 'stack' },
   html('p', { class: 'notice bound' }, html('strong', {}, 'If ', theirs(record.terms.checker), ' answers truly'),
     `, then at each verdict, at most 1 in ${figure(Number(terms.oneIn))} of the answered questions with each other truth had got a wrong verdict, and over four`,
     ' fifths of the calls for its outcome had been confirmed since their credit was last 0. That is a record, and no probability of any one verdict.'),

@@ -1,41 +1,18 @@
 // One jury's page: whether it decides, what it decided, and who takes part. Only a calibrated one has a docket to show.
 import { loadTopics, markingChip, proposalCard, topicTerms } from './adopted.js';
 import { boundNote } from './case.js';
-import { requestedCard } from './certified.js';
 import { DecidedShare } from './decided.js';
-import { casesTable, certifiedCases, loadCases } from './docket.js';
+import { casesTable, loadCases, subjectForm, tableCard } from './docket.js';
 import { button, card, hint, html, render } from './dom.js';
-import { field, form, input } from './form.js';
 import { figure } from './format.js';
 import { group, want } from './group.js';
 import { brokenNotice, jurorsCard, jurorWarnings, juryFigures, loadJuries } from './jurors.js';
 import { checkCards, checkedTableCard, checkNotices, loadChecks } from './measured.js';
-import { readQuestion } from './model.js';
-import { readJson } from './net.js';
-import { fetchAndCheck, signedCheck } from './trust.js';
 
 /** @typedef {Awaited<ReturnType<typeof loadCases>>} Page */
 
 const CASES_SHOWN = 15;
 const CASES_SIFTED = 500;
-const CASES_VERIFIED = 20000; // A browser hashes one row after another.
-
-/** A form's values are trimmed, so this reads the field itself. @param {string} name */
-function caseForm(name) {
-  const subject = input('subject', { required: true, maxlength: 400 });
-  const element = form('Find', async () => {
-    location.hash = `#/cases/${readQuestion(await readJson(`/v1/topics/${name}/question?subject=${encodeURIComponent(subject.value)}`)).question}`;
-    return null;
-  }, field('A case’s exact subject', subject));
-  element.classList.add('inline');
-  return html('div', { class: 'card' }, element);
-}
-
-/** The rows of an early jury don't count its late ballots. @param {string} name @param {() => boolean} isEarly */
-const tableCard = (name, isEarly) => requestedCard(name, 'table', `It proves up to ${figure(CASES_VERIFIED)} recent cases, and that no sealed one between them was left out.`,
-  () => fetchAndCheck(`/v1/topics/${name}/table?limit=${CASES_VERIFIED}${isEarly() ? '&ballots=true' : ''}`, { claim: 'table', topic: name },
-    (result) => ({ ...signedCheck(result, 'this table'), result })),
-  ({ result }) => result && certifiedCases(result));
 
 /** The member has no index of these, so they are picked from a stretch. @type {(page: Page) => HTMLElement} */
 function undecidedCases({ cases }) {
@@ -67,7 +44,7 @@ export function juryView(name) {
     [after, span] = [to, cases];
     want('refresh');
   };
-  const [share, certificateOf, search] = [new DecidedShare(name), tableCard(name, () => shown.topic.early), caseForm(name)];
+  const [share, certificateOf, search] = [new DecidedShare(name), tableCard(name, 'cases', () => shown.topic.early), subjectForm(name, 'case')];
   const checkedTableOf = checkedTableCard(name);
   const [head, life, side] = ['head', '', ''].map((kind) => html('div', { class: `stack ${kind}` }));
   const columns = html('div', { class: 'columns' }, html('div', { class: 'stack' }, life), html('div', { class: 'stack' }, search, side));

@@ -3,6 +3,7 @@ import { amount, answerOf, calibratedLabel, hasLeader, leaderTone, leadOf, statu
 import { exact, reached } from './case.js';
 import { badge } from './certificate.js';
 import { bar, button, hint, html, render, theirs } from './dom.js';
+import { REASON_TEXTS } from './earned.js';
 import { choice, select } from './form.js';
 import { figure, odds, plural, probability, sentence } from './format.js';
 import { group, logVerdict, memory, want } from './group.js';
@@ -66,9 +67,10 @@ function certaintyOf(question) {
 function listRow(question) {
   const { question: id, title, subject, lacks, list, status, promise, flip_margin: margin, in_vain: inVain } = question;
   const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && (list ? `Reported by members: ${witnessCount(list)}.` : sentence(lacks[0].detail)),
-    promise && status === 'decided' && promiseSentence(question), calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
+    promise && status === 'decided' && promiseSentence(question), question.reason && `No verdict: ${REASON_TEXTS[question.reason]}.`,
+    calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
   return html('li', { class: 'row' },
-    html('div', { class: 'title' }, html('a', { id: `link-${id}`, href: `#/${question.jury ? 'cases' : 'questions'}/${id}` }, (question.jury ? exact : theirs)(title)),
+    html('div', { class: 'title' }, html('a', { id: `link-${id}`, href: `#/${question.isCase ? 'cases' : 'questions'}/${id}` }, (question.isCase ? exact : theirs)(title)),
       hint(notes.map((note, i) => [i > 0 && ' · ', note]))),
     html('span', { class: 'answer' }, answerOf(question)),
     html('span', { class: 'meter' }, certaintyOf(question)),

@@ -140,7 +140,7 @@ export function membersView() {
       html('div', { class: 'card figures' }, membersFigures()),
       html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Room taken', 'Batches'], group.members.map(memberRow)),
         hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.',
-          hasDissent() && ' These weights hold in panels, pools, plain juries and series. Default questions have their own.')),
+          hasDissent() && ' These weights hold in panels, pools, plain juries and series. Default questions have their own.', ' A topic of questions learns its own reputations, which its page shows.')),
       dissentCard(),
       [...juries.values()].map((jury) => jurorsCard(jury, jurorWarnings(jury))), influenceCards(),
       card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0

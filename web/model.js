@@ -14,7 +14,7 @@ const PROPOSALS_MAX = 8 * MEMBERS_MAX;
  *  @typedef {(value: any, field?: string) => T} Check */
 
 /** @type {(field: string) => never} */
-const fail = (field) => {
+export const fail = (field) => {
   throw new TypeError(`this member sent a response with an invalid “${field}”`);
 };
 
@@ -72,10 +72,12 @@ export const finding = object({
   covers: listOf(object({ subject: text, question: questionId }), COVERS_MAX),
 });
 
+export const reason = maybe(oneOf('no_quorum', 'weak_evidence', 'over_bound', 'too_many_waiting', 'low_credit'));
 export const ballots = perMember({ vote: maybe(text), odds: count });
 const belief = object({
   list: maybe(finding), jury: maybe(object({ one_in: count, by_class: isTrue, odds: count, members: count })), ballots: maybe(ballots),
-  question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number', 'median', 'independent'),
+  reason, reports: maybe(perMember({ favours: maybe(text), nats: number })),
+  question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number', 'median', 'independent', 'tracked'),
   promise: maybe(object({ members: count, lead_quanta: number, leader: text, rival: text, totals: perMember({ total_quanta: number }) })),
   textbook: maybe(object({ log_odds_quanta: logs })), capped: maybe(count),
   status, finality: oneOf('local', 'committed', 'provisional', 'final'), outcome: maybe(text),
@@ -97,16 +99,18 @@ export const hasTotals = (mode) => mode !== 'panel' && mode !== 'number';
 const isPromiseWhole = ({ mode, promise, textbook, hypotheses, terms: its }) => (['median', 'independent'].includes(mode)
   ? its && promise?.members >= Math.max(1, promise?.totals.length) && promise.members <= MEMBERS_MAX && textbook?.log_odds_quanta.length === hypotheses.length : !promise);
 
-/** `top` indexes the leading hypothesis; `isOpen` means that it still takes evidence. @param {unknown} value */
+/** `top` indexes the leading hypothesis; `isOpen` means that it still takes evidence. A case, of a calibrated jury or a topic of questions,
+ *  has no probabilities. @param {unknown} value */
 export function readQuestion(value) {
   const question = belief(value);
   const { hypotheses: { length }, log_odds_quanta: logOdds, standing } = question;
-  const shares = question.jury ? 0 : length;
+  const isCase = question.jury !== null || question.mode === 'tracked';
+  const shares = isCase ? 0 : length;
   if ((question.number ? length > 0 : length < 2) || question.posterior.length !== shares || logOdds.length !== shares) fail('posterior');
   if (question.number?.value && !question.number.ranges) fail('ranges');
-  if (question.jury && !(standing && question.terms && question.subject && question.topic)) fail('jury');
+  if (isCase && !(standing && question.terms && question.subject && question.topic)) fail('jury');
   if (!isPromiseWhole(question)) fail('promise');
-  return { ...question, top: logOdds.indexOf(Math.max(...logOdds)), isOpen: standing ? !standing.closed : question.status === 'open' };
+  return { ...question, isCase, top: logOdds.indexOf(Math.max(...logOdds)), isOpen: standing ? !standing.closed : question.status === 'open' };
 }
 
 export const readQuestions = object({
@@ -116,7 +120,8 @@ export const readQuestions = object({
 
 const topicFields = {
   topic: topicName, hypotheses: listOf(text, HYPOTHESES_MAX), mode: text, lifetime: number, terms, warning: maybe(text),
-  marking: oneOf('green', 'amber', 'amber+strict', 'red'), kind: oneOf('list', 'jury', 'series'),
+  marking: oneOf('green', 'amber', 'amber+strict', 'red'), kind: oneOf('list', 'jury', 'series', 'question'),
+  checker: maybe(text), check_one_in: maybe(count), answer_within: maybe(number), waiting_max: maybe(count),
   secret: isTrue, early: isTrue, unit: maybe(text), period: maybe(count), relative_tolerance: maybe(share),
   witnesses: maybe((value, field) => (value === 'auto' ? 'auto' : count(value, field))), covers: maybe(isTrue), objections: maybe(count),
   witnesses_wanted: maybe(count), withstands: maybe(count), checkers: maybe(object({ members: listOf(text, MEMBERS_MAX), time_limit: number })),

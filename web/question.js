@@ -88,13 +88,13 @@ export function questionView(id) {
     title: () => shown?.question.title ?? 'Not found',
     async load() {
       shown = await loadQuestion(id.toLowerCase());
-      if (shown?.question.jury && head.isConnected) location.replace(`#/cases/${shown.question.question}`);
-      if (!shown || shown.question.jury) return;
+      if (shown?.question.isCase && head.isConnected) location.replace(`#/cases/${shown.question.question}`);
+      if (!shown || shown.question.isCase) return;
       logVerdict(shown.question);
       reports.load(shown.question);
     },
     draw() {
-      if (shown?.question.jury) return;
+      if (shown?.question.isCase) return;
       columns.hidden = !shown;
       render(head, backToList(), shown ? questionHead(shown.question) : questionNotFound());
       if (!shown) return;

@@ -7,6 +7,7 @@ import { accuracyOf } from './verify.js';
 /** @import { Question, Terms } from './model.js' */
 
 export const NO_BOUND = 'This is a plain jury, so it has no bound on wrong verdicts.';
+const TOPIC_VIEWS = { panel: 'juries', tracked: 'records' };
 const SENTENCE_SIZE = 128;
 const WHO_REPORTS = { 0: 'A quorum', 256: 'All members, or a quorum by the deadline' };
 
@@ -30,8 +31,13 @@ function juryFacts(terms, hypotheses, lifetime, early) {
     Deadline: terms.deadline > 0 && durationOf(terms.deadline), Lifetime: lifetime > 0 && durationOf(lifetime) });
 }
 
+/** @type {(terms: Terms, hypotheses: string[]) => HTMLElement} */
+const trackedFacts = (terms, hypotheses) => facts({ Hypotheses: theirList(hypotheses), 'Wrong verdicts allowed': `1 in ${figure(terms.one_in)}, for each truth`,
+  Window: durationOf(terms.window), Deadline: terms.deadline > 0 && durationOf(terms.deadline) });
+
 /** @type {(terms: Terms, about: {hypotheses: string[], mode: string, lifetime?: number, early?: boolean, number?: {unit: string}}) => HTMLElement} */
 export function termsFacts(terms, { hypotheses, mode, lifetime, early, number }) {
+  if (mode === 'tracked') return trackedFacts(terms, hypotheses);
   if (terms.one_in) return juryFacts(terms, hypotheses, lifetime, early);
   const size = (value) => (number ? theirs(`${value} ${number.unit ?? ''}`.trim()) : odds(value));
   return facts({
@@ -57,20 +63,20 @@ export function supportOf({ support, disputed }) {
   return html('p', {}, html('strong', {}, `Support ${support}. `), `This ${support > 1 ? 'holds even if any' : 'may not hold if'} ${whose} reports are thrown out.`);
 }
 
-/** What the probability is worth. A track record counts verdicts, and says nothing without one. @param {Question} question */
+/** What the probability is worth. A measured accuracy counts verdicts, and says nothing without one. @param {Question} question */
 export function accuracyNote({ terms, status, number, contributors, support }) {
   const record = status === 'decided' && terms?.track_record;
   if (number || contributors === 0) return null;
   if (!record) return hint('Not measured: the probability takes the members’ word, and may miss errors that they share.');
   const bound = (Math.floor(Math.round(accuracyOf(record) * 1e6) / 1000) / 10).toFixed(1);
-  return html('p', {}, html('strong', {}, 'Track record. '),
+  return html('p', {}, html('strong', {}, 'Measured accuracy. '),
     `Of ${figure(record.verdicts)} such verdicts, ${figure(record.right)} were right: at least ${bound} %, with 95 % confidence.`,
     support > 0 && 3 * support < group.members.length
-      && html('strong', {}, ` That record is of honest judges, and ${support} of the ${group.members.length} could have made this verdict by lying.`));
+      && html('strong', {}, ` That was measured on honest judges, and ${support} of the ${group.members.length} could have made this verdict by lying.`));
 }
 
 /** @param {{topic: string, mode: string}} of a topic, or one of its questions */
-export const topicLink = ({ topic, mode }) => html('a', { href: `#/${mode === 'panel' ? 'juries' : 'topics'}/${topic}` }, topic);
+export const topicLink = ({ topic, mode }) => html('a', { href: `#/${TOPIC_VIEWS[mode] ?? 'topics'}/${topic}` }, topic);
 
 /** @param {Question} question */
 export const termsOrigin = (question) => hint(question.topic ? ['The group adopted these for ', topicLink(question), '.'] : 'Whoever asked chose these.');

@@ -12,6 +12,7 @@ import { Objections } from './objections.js';
 import { Pulse } from './pulse.js';
 import { seriesCards } from './series.js';
 import { tellCard } from './tell.js';
+import { topicLink } from './terms.js';
 
 /** @import { Child } from './dom.js' */
 /** @import { Topic } from './model.js' */
@@ -57,7 +58,7 @@ export function topicView(name) {
     async load() {
       const fresh = await loadTopics();
       const topic = fresh.topics.find(isOwn);
-      if (topic?.kind === 'jury' && head.isConnected) location.replace(`#/juries/${name}`);
+      if (['jury', 'question'].includes(topic?.kind) && head.isConnected) location.replace(topicLink(topic).hash);
       if (topic?.period) await series.load(topic.period);
       if (topic?.kind === 'list') objections.load(topic);
       if (topic?.kind === 'list') pulse.load();

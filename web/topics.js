@@ -13,6 +13,7 @@ import { Lately, listFigures, whyForm } from './lately.js';
 import { readQuestions } from './model.js';
 import { readJson } from './net.js';
 import { Pulse } from './pulse.js';
+import { loadRecord, recordFigures, recordWords, troubleNotices } from './record.js';
 import { topicLink } from './terms.js';
 
 /** @import { Case } from './docket.js' */
@@ -39,6 +40,10 @@ const topicCard = (topic, figures, ...children) => html('section', { class: 'car
 const juryCard = (topic, jury, cases) => topicCard(topic, jury && juryFigures(jury), boundNote(topic.terms, group.members.length), jury && [immediateHint(jury), brokenNotice(jury), jurorWarnings(jury)],
   cases && [casesTable(cases), html('p', {}, html('a', { href: `#/juries/${topic.topic}` }, 'See its cases and members'))]);
 
+/** @type {(topic: Topic, record?: import('./record.js').TrackRecord) => HTMLElement} */
+const recordCard = (topic, record) => topicCard(topic, record && recordFigures(record), record && [troubleNotices(record), recordWords(record)],
+  html('p', {}, html('a', { href: `#/records/${topic.topic}` }, 'See its record and questions')));
+
 /** @type {(topic: Topic, pulse: Pulse, lately?: Lately, hosts?: Hosts) => HTMLElement} */
 const listCard = (topic, pulse, lately, hosts) => topicCard(topic, listFigures(topic, hosts?.isShown),
   html('p', { class: 'actions' }, html('a', { class: 'button', href: entriesAddress(topic.topic, 'listed') }, 'Entries'),
@@ -61,11 +66,13 @@ async function loadOverview(pulse, shown) {
   const detailed = new Map(lists.map(({ topic }) => [topic, shown?.detailed.get(topic) ?? new Lately(topic)]));
   if (detailed.size > 0) pulse.load();
   const hosts = new Map(lists.map(({ topic }) => [topic, shown?.hosts.get(topic) ?? new Hosts(topic)]));
-  const cases = new Map();
+  const [cases, records] = [new Map(), new Map()];
+  const tracked = topics.filter(({ kind }) => kind === 'question').slice(0, TOPICS_DETAILED);
   const dockets = topics.filter(({ topic, terms }) => terms.one_in && juries.get(topic)?.sealed > 0).slice(0, TOPICS_DETAILED);
   await Promise.all([...[...detailed.values(), ...hosts.values()].map((part) => part.load()),
+    ...tracked.map(async ({ topic }) => records.set(topic, await loadRecord(topic))),
     ...dockets.map(async ({ topic }) => cases.set(topic, (await loadCases(topic, `limit=${QUESTIONS_SHOWN}`)).cases))]);
-  return { topics, proposals, asked, detailed, hosts, juries, cases };
+  return { topics, proposals, asked, detailed, hosts, juries, cases, records };
 }
 
 /** @returns {import('./app.js').View} */
@@ -77,6 +84,7 @@ export function topicsView() {
   /** @param {Topic} one */
   function cardOf(one) {
     if (one.kind === 'jury') return juryCard(one, shown.juries.get(one.topic), shown.cases.get(one.topic));
+    if (one.kind === 'question') return recordCard(one, shown.records.get(one.topic));
     return one.kind === 'list' ? listCard(one, pulse, shown.detailed.get(one.topic), shown.hosts.get(one.topic)) : topicCard(one, false);
   }
   const [intro, search, cards] = ['', 'search', 'stack'].map((name) => html('div', { class: name }));

@@ -201,7 +201,8 @@ function contradictions(shown, certified) {
     cap: [shown.capped >= certified.capped, true], // Before rules 8, only the member knows.
     outcome: [shown.outcome, outcomeOf(certified)],
     'flip margin': [shown.flip_margin, Number(certified.flipMargin)],
-    'track record': [shown.terms?.track_record, certified.terms?.trackRecord].map((one) => `${one?.right} of ${one?.verdicts}`),
+    reason: [shown.reason, certified.reason ?? null],
+    'measured accuracy': [shown.terms?.track_record, certified.terms?.trackRecord].map((one) => `${one?.right} of ${one?.verdicts}`),
     support: [`${shown.support}`, `${certified.support}`],
     terms: [hasSameTerms(shown, certified), true],
     topic: [shown.topic, certified.topic],

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Starts a group and runs one of the browser tests against it; checker, site, claims and epochs need no group.
 
-usage: tests/browser/run.py checker|site|claims|epochs|verify|page|lists|promises|juries|checks
+usage: tests/browser/run.py checker|site|claims|epochs|verify|page|lists|promises|juries|checks|records
 
 environment: CREDIMUS (the binary), BROWSER (a folder in which the packages of tests/browser/package.json are installed,
 `make browser` does that; the screenshots go there as well). Skipped, exit code 77, where something is missing; says what.
@@ -16,6 +16,7 @@ import check_world
 import jury_world
 import list_world
 import promise_world
+import record_world
 import world
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
@@ -87,7 +88,7 @@ def run(script, told, folder):
 
 
 def main():
-    if sys.argv[1:] not in (["checker"], ["site"], ["claims"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"], ["juries"], ["checks"]):
+    if sys.argv[1:] not in (["checker"], ["site"], ["claims"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"], ["juries"], ["checks"], ["records"]):
         sys.exit(__doc__)
     need_node()
     if sys.argv[1] in ("claims", "epochs"):
@@ -109,8 +110,8 @@ def main():
         with world.Cluster(promise_world.MEMBERS) as cluster, world.Cluster(1) as alone:
             code = run("test_promises.mjs", dict(promise_world.build(cluster, alone), chromium=chromium), folder)
         sys.exit(code)
-    if sys.argv[1] in ("juries", "checks"):
-        build = jury_world.build if sys.argv[1] == "juries" else check_world.build
+    if sys.argv[1] in ("juries", "checks", "records"):
+        build = {"juries": jury_world, "checks": check_world, "records": record_world}[sys.argv[1]].build
         with world.Cluster(4) as cluster:
             code = run(f"test_{sys.argv[1]}.mjs", dict(build(cluster), chromium=chromium), folder)
         sys.exit(code)
