@@ -224,7 +224,7 @@ struct credimus_promise {
     uint32_t rival;                                     /* the one against which the lead is least */
     uint32_t totals_count;                              /* the other members are silent, and rank as zeros */
     struct credimus_total totals[CREDIMUS_MEMBERS_MAX]; /* ascending */
-    char text[CREDIMUS_SENTENCE_SIZE]; /* that promise as a sentence, with its condition first */
+    char text[CREDIMUS_SENTENCE_SIZE];                  /* that promise as a sentence, with its condition first */
 };
 
 /* Like credimus_judge_claim, and also writes `promise` for CREDIMUS_HOLDS. Only questions in the modes median and independent

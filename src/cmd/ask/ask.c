@@ -42,7 +42,9 @@ enum {
 static const struct option_spec options[] = {
     {"title", "TEXT", "the question", 0},
     {"hypotheses", "A,B,...", "2 to 64 answers, exactly one of which is true", 0},
-    {"one-in", "K", "if likelihoods are true, which nobody tests, at most 1 question in K gets a wrong verdict; no member owns this one", 0},
+    {"one-in", "K",
+     "if likelihoods are true, which nobody tests, at most 1 question in K gets a wrong verdict; no member owns this one",
+     0},
     {"prior", "P,...", "their probabilities before any evidence (default: equal)", 0},
     {"independent", NULL, "the members' evidence is independent, so add it up; this decides sooner", 0},
     {"evidence", "same|own",

@@ -19,6 +19,7 @@
 #include "publish/case_table.h"
 #include "publish/track_json.h"
 #include "reader/evidence/vote.h"
+#include "text/cores.h"
 #include "text/scan.h"
 #include "text/stream.h"
 
@@ -58,44 +59,83 @@ struct backtest_job {
 
 /* The table. */
 
-/* A row is its subject and one of a few endings, which are written once. */
-static struct slice backtest_ending(const struct backtest_job *job, size_t at, struct slice *endings) {
-    enum { TRUTHS = TRACK_HYPOTHESES_MAX - CREDIMUS_BACKTEST_UNKNOWN };
-    const int8_t verdict = job->verdicts[at], truth = job->logbook.truths[at];
-    const enum track_reason reason = job->reasons[at];
-    const int fate = verdict >= 0 ? TRACK_REASONS + verdict : (int)reason;
-    struct slice *ending = &endings[fate * TRUTHS + truth - CREDIMUS_BACKTEST_UNKNOWN];
+enum { BACKTEST_TRUTHS = TRACK_HYPOTHESES_MAX - CREDIMUS_BACKTEST_UNKNOWN, BACKTEST_BLOCKS = 16 };
+
+/* A row is its subject and one of a few endings, which are written once. Blocks of rows are written side by side, each into room that is
+ * surely enough, since a stream that grows would copy and clear the table several times. */
+struct backtest_table {
+    const struct backtest_job *job;
+    struct backtest_ending {
+        char *text;
+        size_t bytes;
+    } endings[(TRACK_REASONS + TRACK_HYPOTHESES_MAX) * BACKTEST_TRUTHS];
     char *text;
-    if (ending->bytes > 0) return *ending;
-    FILE *out = stream_open(&text, &ending->bytes);
+    size_t offsets[BACKTEST_BLOCKS + 1], bytes[BACKTEST_BLOCKS];
+};
+
+static void backtest_write_ending(const struct backtest_job *job, size_t at, struct backtest_ending *ret_ending) {
+    const int8_t verdict = job->verdicts[at], truth = job->logbook.truths[at];
+    FILE *out = stream_open(&ret_ending->text, &ret_ending->bytes);
     (void)fputs(verdict >= 0 ? ",decided," : ",undecided,", out);
     if (verdict >= 0) case_table_put_cell(out, job->hypotheses[verdict]);
-    (void)fprintf(out, ",%s,%s", verdict >= 0 ? "" : track_reason_name(reason),
+    (void)fprintf(out, ",%s,%s", verdict >= 0 ? "" : track_reason_name(job->reasons[at]),
                   truth == CREDIMUS_BACKTEST_UNKNOWN ? "?" : "");
     if (truth >= 0) case_table_put_cell(out, job->hypotheses[truth]);
     (void)fputc('\n', out);
     MUST(fclose(out));
-    ending->data = (const uint8_t *)text;
-    return *ending;
+}
+
+static struct backtest_ending *backtest_ending_of(struct backtest_table *table, size_t at) {
+    const struct backtest_job *job = table->job;
+    const int fate = job->verdicts[at] >= 0 ? TRACK_REASONS + job->verdicts[at] : job->reasons[at];
+    return &table->endings[fate * BACKTEST_TRUTHS + job->logbook.truths[at] - CREDIMUS_BACKTEST_UNKNOWN];
+}
+
+static size_t backtest_block_begin(const struct backtest_table *table, size_t block) {
+    return table->job->logbook.questions * block / BACKTEST_BLOCKS;
+}
+
+/* A cell can double, and gets three marks at most. A stream ends with a NUL. */
+static void backtest_plan_block(struct backtest_table *table, size_t block) {
+    size_t room = 1;
+    for (size_t at = backtest_block_begin(table, block), end = backtest_block_begin(table, block + 1); at < end;
+         at++) {
+        struct backtest_ending *ending = backtest_ending_of(table, at);
+        if (ending->text == NULL) backtest_write_ending(table->job, at, ending);
+        room += 2 * logbook_subject(&table->job->logbook, at).bytes + 3 + ending->bytes;
+    }
+    table->offsets[block + 1] = table->offsets[block] + room;
+}
+
+static void backtest_put_block(void *context, size_t block) {
+    struct backtest_table *table = context;
+    FILE *out = fmemopen(table->text + table->offsets[block], table->offsets[block + 1] - table->offsets[block], "w");
+    CHECK(out != NULL);
+    for (size_t at = backtest_block_begin(table, block), end = backtest_block_begin(table, block + 1); at < end;
+         at++) {
+        const struct backtest_ending *ending = backtest_ending_of(table, at);
+        case_table_put_cell(out, logbook_subject(&table->job->logbook, at));
+        (void)fwrite_unlocked(ending->text, 1, ending->bytes, out);
+    }
+    table->bytes[block] = (size_t)ftell(out);
+    MUST(fclose(out));
 }
 
 static int backtest_write_table(const struct invocation *invocation, const struct backtest_job *job) {
-    enum { ENDINGS = (TRACK_REASONS + TRACK_HYPOTHESES_MAX) * (TRACK_HYPOTHESES_MAX - CREDIMUS_BACKTEST_UNKNOWN) };
-    struct slice endings[ENDINGS] = {0};
-    char *text;
-    size_t bytes;
-    FILE *out = stream_open(&text, &bytes);
-    (void)fputs("subject,status,outcome,reason,truth\n", out);
-    for (size_t at = 0; at < job->logbook.questions; at++) {
-        const struct slice ending = backtest_ending(job, at, endings);
-        case_table_put_cell(out, logbook_subject(&job->logbook, at));
-        (void)fwrite_unlocked(ending.data, 1, ending.bytes, out);
-    }
-    MUST(fclose(out));
+    static const char heading[] = "subject,status,outcome,reason,truth\n";
+    size_t bytes = strlen(heading);
+    struct backtest_table table = {job, .offsets = {bytes}};
+    for (size_t block = 0; block < BACKTEST_BLOCKS; block++) backtest_plan_block(&table, block);
+    table.text = malloc(table.offsets[BACKTEST_BLOCKS]);
+    CHECK(table.text != NULL);
+    memcpy(table.text, heading, bytes);
+    cores_run(BACKTEST_BLOCKS, backtest_put_block, &table);
+    for (size_t block = 0; block < BACKTEST_BLOCKS; bytes += table.bytes[block++])
+        memmove(table.text + bytes, table.text + table.offsets[block], table.bytes[block]);
     const int code =
-        confined_write(invocation, option_text(invocation, BACKTEST_OUTPUT, NULL), slice_of(text, bytes));
-    for (size_t i = 0; i < ENDINGS; i++) free((void *)(uintptr_t)endings[i].data);
-    free(text);
+        confined_write(invocation, option_text(invocation, BACKTEST_OUTPUT, NULL), slice_of(table.text, bytes));
+    for (size_t i = 0; i < sizeof table.endings / sizeof *table.endings; i++) free(table.endings[i].text);
+    free(table.text);
     return code;
 }
 

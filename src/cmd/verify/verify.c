@@ -196,8 +196,10 @@ static void verify_put_odds(const struct verify_result *result, uint32_t asked, 
         (void)snprintf(ret_text, bytes, "its jury's bound is 1 case in %u and you asked for 1 in %u", terms->one_in,
                        asked);
     else
-        (void)snprintf(ret_text, bytes, "if likelihoods are true, which nobody has tested, its bound is 1 question in %u and you asked for 1 in %u",
-                       trimmed_one_in(terms->decide_at), asked);
+        (void)snprintf(
+            ret_text, bytes,
+            "if likelihoods are true, which nobody has tested, its bound is 1 question in %u and you asked for 1 in %u",
+            trimmed_one_in(terms->decide_at), asked);
 }
 
 static void verify_put_bound(const struct verify_result *result, const struct verify_policy *policy, char *ret_text,

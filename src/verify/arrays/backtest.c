@@ -46,15 +46,13 @@ struct backtest_replay {
 /* Fills the evidence, and returns how many have reported. `silences` may be NULL. */
 static uint32_t backtest_gather(struct backtest_replay *replay, size_t at, uint64_t *silences) {
     const size_t count = replay->given->hypotheses;
-    uint32_t reported = replay->given->sensors;
-    for (uint32_t m = 0; m < replay->given->sensors; m++) {
-        const uint8_t *report = replay->given->reports[m] + at * count;
+    const uint8_t *const *reports = replay->given->reports;
+    const uint32_t sensors = replay->given->sensors;
+    uint32_t reported = sensors;
+    for (uint32_t m = 0; m < sensors; m++) {
+        const uint8_t *report = reports[m] + at * count;
         uint8_t *steps = replay->steps + m * count;
-        /* Most topics have two hypotheses, and a call would cost more than the copy. */
-        if (count == 2)
-            memcpy(steps, report, 2);
-        else
-            memcpy(steps, report, count);
+        backtest_copy_report(steps, report, count);
         if (*report != BACKTEST_SILENT) continue;
         memset(steps, 0, count);
         reported--;

@@ -18,6 +18,14 @@ struct credimus_backtest_record {
     uint64_t unanswered, unknown; /* of the due questions */
 };
 
+/* Most topics have two hypotheses, and a call would cost more than the copy. */
+static inline void backtest_copy_report(uint8_t *to, const uint8_t *from, size_t hypotheses_count) {
+    if (hypotheses_count == 2)
+        memcpy(to, from, 2);
+    else
+        memcpy(to, from, hypotheses_count);
+}
+
 /* It borrows the record and the names. */
 static inline struct track_view backtest_view(const struct credimus_backtest_record *record,
                                               const struct slice *hypotheses, const struct slice *sensors) {

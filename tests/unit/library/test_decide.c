@@ -19,8 +19,9 @@ static void one_liar_of_four_then_left_out(void **state) {
     assert_int_equal(got.promise.lead, NATS(7) - 1098612289);
     assert_true(got.log_odds[0] == -got.promise.lead && got.log_odds[1] == 0);
     assert_true(got.promise.textbook[0] == 0 && got.promise.textbook[1] == NATS(-888));
-    assert_string_equal(got.promise.text,
-                        "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict, even if 1 of 4 members lies.");
+    assert_string_equal(
+        got.promise.text,
+        "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict, even if 1 of 4 members lies.");
     static const uint32_t ascending[] = {1, 3, 0, 2};
     for (uint32_t i = 0; i < 4; i++) {
         assert_int_equal(got.promise.totals[i].member, ascending[i]);

@@ -15,6 +15,8 @@
 
 /* Questions times sensors times hypotheses, which is so many bytes. */
 enum { LOGBOOK_CELLS_MAX = 1 << 30, LOGBOOK_FIRST_CAPACITY = 1024 };
+/* Rows are short here, so a stretch of larger pieces would not fit the cache with its votes. */
+enum { LOGBOOK_PIECE_BYTES = SHORT_PIECE_BYTES / 4 };
 
 struct logbook_column {
     char *judge;    /* its name in the file; empty if it has none */
@@ -90,10 +92,7 @@ static inline void logbook_put(struct logbook_work *work, uint32_t sensor, uint3
     }
     column->rows++;
     column->last = place;
-    if (work->each == 2)
-        memcpy(report, steps, 2);
-    else
-        memcpy(report, steps, work->each);
+    backtest_copy_report(report, steps, work->each);
 }
 
 /* Among this file's sensors. Sets `work->seat`. As a rule it is the same again, or the next. */
@@ -188,6 +187,23 @@ static void logbook_place_first(struct logbook_work *work, struct short_vote *vo
     for (size_t row = 0; row < count; row++) votes[row * each].place = entries[row]->value;
 }
 
+/* Further rows of a file with one sensor, as long as they have their places and those rise. Returns how many. */
+static size_t logbook_take_rising(struct logbook_work *work, const struct short_vote *votes, size_t rows) {
+    struct logbook_column *column = &work->columns[work->seat];
+    uint8_t *reports = work->logbook->reports[work->seat];
+    const size_t each = work->each;
+    uint32_t last = column->last;
+    size_t row = 0;
+    if (column->list != NULL) return 0;
+    for (; row < rows && votes[row].place > last + 1 && votes[row].judge.bytes == 0; row++) {
+        last = votes[row].place - 1;
+        backtest_copy_report(reports + last * each, votes[row].steps, each);
+    }
+    column->last = last;
+    column->rows += row;
+    return row;
+}
+
 static size_t logbook_take_reports(void *context, struct short_vote *votes, size_t rows, uint32_t each) {
     struct logbook_work *work = logbook_work_of(context);
     uint32_t seats[CSV_FIELDS_MAX];
@@ -202,6 +218,10 @@ static size_t logbook_take_reports(void *context, struct short_vote *votes, size
             if (*logbook_report(work, seats[i], votes->place - 1) != BACKTEST_SILENT) return row;
         }
         for (uint32_t i = 0; i < each; i++) logbook_put(work, seats[i], votes->place - 1, votes[i].steps);
+        const size_t more =
+            each == 1 && votes->judge.bytes == 0 ? logbook_take_rising(work, votes + 1, rows - row - 1) : 0;
+        row += more;
+        votes += more;
     }
     return rows;
 }
@@ -373,24 +393,22 @@ static enum status logbook_read_all(struct importer *importer, const char *const
                                     const char *answers, struct input inputs[2], struct track_file *file) {
     struct logbook_work *work = file->context;
     struct logbook *logbook = work->logbook;
-    struct short_receiver receiver = {logbook_prepare, logbook_take_reports, logbook_recall,
-                                      logbook->piece_bytes > 0 ? logbook->piece_bytes : SHORT_PIECE_BYTES};
+    struct short_receiver receiver = {logbook_prepare, logbook_take_reports, logbook_recall, LOGBOOK_PIECE_BYTES};
     TRY(input_load(importer, places[0], &inputs[0]));
     TRY(logbook_find_hypotheses(importer, &inputs[0], work));
     work->each = json_array_size(logbook->hypotheses);
     file->hypotheses = logbook->hypotheses;
-    file->short_path = receiver.piece_bytes < SIZE_MAX ? &receiver : NULL;
+    file->short_path = &receiver;
     for (size_t i = 0; i < count; i++) {
         if (i > 0) TRY(input_load_over(importer, places[i], &inputs[(i - 1) % 2], &inputs[i % 2]));
         TRY(logbook_read_reports(importer, &inputs[i % 2], file));
     }
     account_groups_print(file->accounts, importer);
-    input_free(&inputs[0]);
-    input_free(&inputs[1]);
     receiver.take = logbook_take_answers;
     file->take = logbook_take_answer;
-    TRY(input_load_answers(importer, answers, &inputs[0]));
-    TRY(logbook_read_answers(importer, &inputs[0], file));
+    inputs[(count - 1) % 2].holds_answers = true;
+    TRY(input_load_over(importer, answers, &inputs[(count - 1) % 2], &inputs[count % 2]));
+    TRY(logbook_read_answers(importer, &inputs[count % 2], file));
     return input_check_rules(importer, file->rules_met);
 }
 

@@ -10,7 +10,6 @@
 /* All zeros is empty. */
 struct logbook {
     json_t *hypotheses; /* may be set; the files give them otherwise */
-    size_t piece_bytes; /* may be set: of the short path, or SIZE_MAX to do without it */
     size_t questions;
     uint32_t count;
     char *names[MEMBERS_MAX]; /* as in its file, or that file's; not safe for a terminal */

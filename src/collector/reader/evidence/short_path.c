@@ -163,14 +163,26 @@ __attribute__((noinline)) static bool short_read_vote(const struct short_path *p
     return desk->memory.ruled_out == path->ruled_out;
 }
 
-/* A question's report. */
-__attribute__((always_inline)) static inline bool short_read_steps(const struct short_desk *desk,
-                                                                   const uint8_t *columns, uint32_t classes,
-                                                                   struct short_vote *ret_vote) {
-    double nats[TRACK_HYPOTHESES_MAX];
-    if (!score_read_all(desk->record.values, columns, classes, desk->row.has_decimal_comma, nats)) return false;
+static inline bool short_keep_steps(const double *nats, uint32_t classes, struct short_vote *ret_vote) {
     ret_vote->vote = (int8_t)prediction_likeliest(nats, classes);
     return logliks_to_steps(nats, classes, ret_vote->steps);
+}
+
+/* A question's report. A pair of numbers fits the vote, and waits there for short_finish_pairs. */
+static inline bool short_read_steps(const struct short_desk *desk, const uint8_t *columns, uint32_t classes,
+                                    struct short_vote *ret_vote) {
+    double nats[TRACK_HYPOTHESES_MAX];
+    if (!score_read_all(desk->record.values, columns, classes, desk->row.has_decimal_comma, nats)) return false;
+    if (classes > 2) return short_keep_steps(nats, classes, ret_vote);
+    ret_vote->best = nats[0];
+    ret_vote->second = nats[1];
+    return !isinf(nats[0]) || !isinf(nats[1]);
+}
+
+/* Each step of that arithmetic waits for the one before. In a loop of its own, the processor works on several rows at once. */
+static void short_finish_pairs(struct short_vote *votes, size_t count) {
+    for (size_t i = 0; i < count; i++)
+        (void)short_keep_steps((double[]){votes[i].best, votes[i].second}, 2, &votes[i]);
 }
 
 /* A question's answer, by the very name of a hypothesis. */
@@ -200,7 +212,6 @@ static bool short_read_tracked(const struct short_path *path, struct short_desk 
     for (size_t i = 0; i < path->each; i++) {
         const uint8_t *columns = &path->columns[i * classes];
         const bool is_read = desk->reading.wants_answers ? short_read_answer(desk, &ret_votes[i])
-                             : classes == 2              ? short_read_steps(desk, columns, 2, &ret_votes[i])
                                                          : short_read_steps(desk, columns, classes, &ret_votes[i]);
         if (!is_read || (desk->row.layout.has_meanings && !short_means_no_more(desk, path->spreads[i]))) return false;
         ret_votes[i].subject = values[places[COLUMN_SUBJECT]];
@@ -266,6 +277,8 @@ static void short_read_piece(void *context, size_t index) {
             piece.lines[piece.count++] = (struct short_line){at, at + bytes};
         at = bytes > 0 ? at + bytes : short_next_line(at, end);
     }
+    if (upload_takes_logliks(path->reading) && desk.row.layout.count == 2)
+        short_finish_pairs(piece.votes, piece.count * path->each);
     receiver->prepare(path->reading->context, piece.votes, piece.count, path->each);
     path->pieces[index] = piece;
 }

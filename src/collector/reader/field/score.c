@@ -189,10 +189,35 @@ static inline bool score_read_long(struct slice text, double *ret_score) {
 #endif
 }
 
+/* What a logger writes: 0, or 4 to 8 bytes with a point. So few digits and their power of ten are exact, so one division rounds rightly. */
+static inline bool score_read_short(struct slice text, double *ret_score) {
+    static const double tens[] = {1e7, 1e6, 1e5, 1e4, 1e3, 1e2, 1e1, 1e0};
+    uint32_t head, tail;
+    if (text.bytes == 1 && text.data[0] == '0') {
+        *ret_score = 0;
+        return true;
+    }
+    if (text.bytes < 4 || text.bytes > 8) return false;
+    memcpy(&head, text.data, sizeof head);
+    memcpy(&tail, text.data + text.bytes - 4, sizeof tail);
+    const bool is_negative = text.data[0] == '-';
+    /* The sign becomes a 0, and the text moves to the word's end. */
+    uint64_t word = (le32toh(head) | (uint64_t)le32toh(tail) << 8 * (text.bytes - 4)) ^ SCORE_ONES * '0';
+    word = (word ^ (uint64_t)is_negative * ('-' ^ '0')) << 8 * (8 - text.bytes);
+    if (score_faults(word) == 0) return false;
+    const unsigned point = (unsigned)__builtin_ctzll(score_faults(word)) / 8;
+    const uint64_t from_point = UINT64_MAX << 8 * point, digits = (word & from_point << 8) | (word & ~from_point)
+                                                                                                 << 8;
+    if ((uint8_t)(word >> 8 * point) != ('.' ^ '0') || score_faults(digits) != 0) return false;
+    *ret_score = (double)(int64_t)score_eight(digits) / tens[point] * (1 - 2 * is_negative);
+    return true;
+}
+
 bool score_read_all(const struct slice *fields, const uint8_t *places, uint32_t count, bool has_decimal_comma,
                     double *ret_scores) {
     for (uint32_t i = 0; i < count; i++)
         if (__builtin_expect(!score_read_long(fields[places[i]], &ret_scores[i]), 0) &&
+            !score_read_short(fields[places[i]], &ret_scores[i]) &&
             !score_read(fields[places[i]], has_decimal_comma, &ret_scores[i]))
             return false;
     return true;

@@ -45,12 +45,32 @@ __attribute__((noinline)) static const char *plain_line_take_other(const char *a
     return at + (end - at >= 2 && at[0] == '\r' && at[1] == '\n');
 }
 
+/* A narrow table has all of a line's stops in one step. Takes its first fields as far as they are bare, and returns how many. */
+static inline uint32_t plain_line_take_near(const char **at, const char *end, char separator, uint32_t width,
+                                            struct slice *ret_fields) {
+    uint32_t taken = 0;
+#ifdef __SSE2__
+    const char *line = *at;
+    if (end - line < 32) return 0;
+    for (uint32_t stops = ~(plain_line_passed(line, separator) | plain_line_passed(line + 16, separator) << 16);
+         stops != 0 && taken < width; stops &= stops - 1) {
+        const char *stop = line + (unsigned)__builtin_ctz(stops);
+        if (*stop != (taken + 1 < width ? separator : '\n')) break;
+        ret_fields[taken++] = slice_of(*at, (size_t)(stop - *at));
+        *at = stop + 1;
+    }
+#else
+    (void)at, (void)end, (void)separator, (void)width, (void)ret_fields;
+#endif
+    return taken;
+}
+
 size_t plain_line_split(const struct sheet *sheet, const char *line, struct slice *ret_fields, bool *ret_is_ascii) {
     const char *at = line, *end = sheet->csv.end, separator = sheet->csv.separator;
     const uint32_t width = sheet->width;
     *ret_is_ascii = true;
     if (end - at > PLAIN_LINE_AHEAD_BYTES) __builtin_prefetch(at + PLAIN_LINE_AHEAD_BYTES);
-    for (uint32_t i = 0; i < width; i++) {
+    for (uint32_t i = plain_line_take_near(&at, end, separator, width, ret_fields); i < width; i++) {
         const char *stop = plain_line_seek(at, end, separator), wanted = i + 1 < width ? separator : '\n';
         ret_fields[i] = slice_of(at, (size_t)(stop - at));
         if (__builtin_expect(stop == end || *stop != wanted, 0)) {

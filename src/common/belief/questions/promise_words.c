@@ -37,7 +37,8 @@ static const char *promise_spell(const char *start, uint32_t one_in, uint32_t me
 
 const char *promise_sentence(const struct record_belief *belief, uint32_t members,
                              char buffer[PROMISE_SENTENCE_BYTES]) {
-    return promise_spell(PROMISE_CONDITION ", at most 1 question in ", trimmed_one_in(belief->terms.decide_at), members, buffer);
+    return promise_spell(PROMISE_CONDITION ", at most 1 question in ", trimmed_one_in(belief->terms.decide_at),
+                         members, buffer);
 }
 
 const char *promise_of_cases(uint32_t one_in, bool is_by_class, uint32_t members,

@@ -10,7 +10,11 @@ enum { TRACK_SHARE_BITS = 16, TRACK_SHARE_ONE = 1 << TRACK_SHARE_BITS };
 
 _Static_assert(TRACK_STEPS_MAX <= UINT8_MAX, "evidence fits a byte");
 
-void track_steps_of(const int64_t *logliks, uint32_t hypotheses_count, uint8_t *ret_steps) {
+/* Most topics have two hypotheses and few liars, and loops over those would cost more than their bodies. So the arithmetic is compiled
+ * once more for such constants. */
+#define TRACK_UNROLLED __attribute__((always_inline)) static inline
+
+TRACK_UNROLLED void track_steps_among(const int64_t *logliks, uint32_t hypotheses_count, uint8_t *ret_steps) {
     const uint64_t cap = TRACK_STEPS_MAX / TRACK_STEPS_PER_NAT * QUANTA_PER_NAT;
     int64_t most = logliks[0];
     for (uint32_t h = 1; h < hypotheses_count; h++) most = logliks[h] > most ? logliks[h] : most;
@@ -18,6 +22,13 @@ void track_steps_of(const int64_t *logliks, uint32_t hypotheses_count, uint8_t *
         const uint64_t below = num_min_u64((uint64_t)most - (uint64_t)logliks[h], cap);
         ret_steps[h] = (uint8_t)((below * TRACK_STEPS_PER_NAT + QUANTA_PER_NAT / 2) / QUANTA_PER_NAT);
     }
+}
+
+void track_steps_of(const int64_t *logliks, uint32_t hypotheses_count, uint8_t *ret_steps) {
+    if (hypotheses_count == 2)
+        track_steps_among(logliks, 2, ret_steps);
+    else
+        track_steps_among(logliks, hypotheses_count, ret_steps);
 }
 
 void track_begin(struct track *track, uint32_t hypotheses_count, uint32_t one_in, uint64_t height, uint64_t now_us) {
@@ -33,14 +44,14 @@ void track_begin(struct track *track, uint32_t hypotheses_count, uint32_t one_in
 /* Calls. */
 
 /* Each term sinks through the largest ones so far, and what falls out at the end counts. They start as zeros, so no negative term is left out. */
-int64_t track_lead(const struct track *track, const struct track_evidence *evidence, uint32_t a, uint32_t b) {
+TRACK_UNROLLED int64_t track_lead_without(const struct track *track, const struct track_evidence *evidence,
+                                          uint32_t a, uint32_t b, uint32_t minority) {
     int64_t largest[MEMBERS_MAX / 3], lead = 0;
     const uint8_t *steps = evidence->steps;
-    CHECK(evidence->minority <= MEMBERS_MAX / 3);
-    for (uint32_t i = 0; i < evidence->minority; i++) largest[i] = 0;
+    for (uint32_t i = 0; i < minority; i++) largest[i] = 0;
     for (uint32_t m = 0; m < evidence->places; m++, steps += track->record.hypotheses_count) {
         int64_t term = (int64_t)track->reputations[m] * (steps[b] - steps[a]);
-        for (uint32_t i = 0; i < evidence->minority; i++) {
+        for (uint32_t i = 0; i < minority; i++) {
             const int64_t held = largest[i];
             largest[i] = term > held ? term : held;
             term = term > held ? held : term;
@@ -48,6 +59,13 @@ int64_t track_lead(const struct track *track, const struct track_evidence *evide
         lead += term;
     }
     return lead;
+}
+
+int64_t track_lead(const struct track *track, const struct track_evidence *evidence, uint32_t a, uint32_t b) {
+    CHECK(evidence->minority <= MEMBERS_MAX / 3);
+    return evidence->minority == 1   ? track_lead_without(track, evidence, a, b, 1)
+           : evidence->minority == 2 ? track_lead_without(track, evidence, a, b, 2)
+                                     : track_lead_without(track, evidence, a, b, evidence->minority);
 }
 
 /* Only the hypothesis with the least weighted evidence against it can lead all others. */
@@ -205,9 +223,9 @@ static void track_doubt(const struct track *track, const struct track_evidence *
 }
 
 /* One step of logistic regression. */
-static void track_move_reputations(struct track *track, const struct track_evidence *evidence, uint32_t truth) {
+TRACK_UNROLLED void track_move_reputations(struct track *track, const struct track_evidence *evidence, uint32_t truth,
+                                           uint32_t count) {
     const int32_t divisor = TRACK_STEPS_PER_NAT * TRACK_LEARNING_DIVISOR / (TRACK_REPUTATION_ONE / TRACK_SHARE_ONE);
-    const uint32_t count = track->record.hypotheses_count;
     const uint8_t *steps = evidence->steps;
     uint32_t shares[TRACK_HYPOTHESES_MAX];
     track_doubt(track, evidence, truth, shares);
@@ -251,6 +269,9 @@ void track_answer(struct track *track, const struct track_evidence *evidence, st
     track_recount(track, question, answer);
     if (answer == TRACK_UNKNOWN) return;
     track_move_threshold(track, evidence, answer);
-    track_move_reputations(track, evidence, answer);
+    if (track->record.hypotheses_count == 2)
+        track_move_reputations(track, evidence, answer, 2);
+    else
+        track_move_reputations(track, evidence, answer, track->record.hypotheses_count);
     track_note_point(track, now_us);
 }
