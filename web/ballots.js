@@ -32,7 +32,7 @@ const caseCard = (question, jury) => card('belief', 'The jury’s answer', html(
 /** @param {Question} question */
 const trackedCards = (question) => [
   card('belief', 'The group’s answer', html('p', { class: 'headline' }, html('span', {}, answerOf(question))),
-    question.isOpen && (roundWait(question) || hint('This question still takes reports.')),
+    roundWait(question),
     question.reason && html('p', { class: 'notice' }, `There is no verdict, since ${REASON_TEXTS[question.reason]}.`),
     question.outcome !== null && html('p', {}, 'This verdict rests on the track record of ', topicLink(question), ', which its certificate carries.')),
   question.reports?.length > 0 && card('reports', 'Reports', table(['Member', 'Favours', 'By'], question.reports.map(({ name, favours, nats }) =>

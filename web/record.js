@@ -46,7 +46,7 @@ export const recordFigures = ({ sealed, decided, answers, due, pending }) => fac
 
 /** @param {TrackRecord} record */
 export const troubleNotices = ({ troubles }) => troubles.map(({ level, cause, remedy }) =>
-  html('p', { class: `notice trouble ${level === 'ok' ? 'open' : 'warn'}` }, html('strong', {}, theirs(sentence(cause))), ' ', theirs(sentence(remedy))));
+  html('p', { class: `notice trouble ${level === 'ok' ? 'open' : 'warn'}` }, html('strong', {}, theirs(sentence(cause))), ' ', theirs(remedy)));
 
 /** In the words that a certificate's record gets. @param {TrackRecord} record */
 export const recordWords = ({ checker, one_in: oneIn, terms, since, waiting, hypotheses }) => certifiedRecord({

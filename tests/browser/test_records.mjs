@@ -5,7 +5,7 @@ import { DESKTOP, api, count, edit, faultsOfViews, go, linkTo, load, pageTest, p
 const RECORD = '#/records/pumps';
 
 async function assertNoOdds(page) {
-  const text = (await page.locator('#view').textContent()).replace('no probability of any one verdict', '');
+  const text = (await page.locator('#view').textContent()).replaceAll('no probability of any one verdict', '');
   assert.doesNotMatch(text, /likely|probabilit|odds|ballot|jury|NaN|undefined|Evenly|Leaning/i);
 }
 
@@ -31,7 +31,7 @@ pageTest('a topic shows its terms, troubles, record, plots and reputations', asy
   assert.deepEqual(['right', 'wrong', 'undecided'].map((part) => plotted.reduce((sum, one) => sum + Number(one.match(`(\\d+) ${part}`)[1]), 0)), [70, 10, 60]);
   assert.ok(await count(page, '#hypothesis-0 rect.fate-wrong') > 0 && await count(page, '#hypothesis-1 rect.fate-wrong') === 0);
   await seeTexts(page, '#reputations .meter', members.map(({ reputation }) => reputation.toFixed(2)));
-  await see(page, '#cases', '<img src=x>1Undecidedover bound');
+  await see(page, '#cases', '<img src=x>1Undecidedweak evidence');
   await press(page, 'Verify the table');
   await see(page, '#range', '262 cases');
   await assertNoOdds(page);
@@ -43,7 +43,7 @@ pageTest('a question gives its reason or its record, and no form takes evidence'
   await page.getByLabel('exact subject').fill('a0');
   await press(page, 'Find');
   await see(page, '#belief', 'There is no verdict, since too few answers had confirmed such calls.');
-  for (const [name, words] of [['undecided', 'No answer'], ['decided', 'worn'], ['open', 'still takes reports']]) {
+  for (const [name, words] of [['undecided', 'No answer'], ['decided', 'worn'], ['open', 'Waiting for']]) {
     await go(page, linkTo(name));
     await see(page, '#belief', words);
     if (name === 'decided') await see(page, '#certificate', /Signatures are valid.*Of 140 answered questions that were worn, 10 got/);
@@ -52,7 +52,7 @@ pageTest('a question gives its reason or its record, and no form takes evidence'
     assert.equal(await count(page, 'main form, #view .bad'), 0);
   }
   await go(page, '#/questions');
-  await see(page, '.row', /<img src=x>1.*No verdict: the record had more wrong/);
+  await see(page, '.row', /<img src=x>1.*No verdict: the evidence did not single out/);
   await see(page, '.row .badge.unpinned');
   assert.doesNotMatch(await page.locator('.row').first().locator('..').textContent(), /%|Evenly|Leaning|would have to lie/);
 });
