@@ -272,6 +272,15 @@ static void scores_are_the_doubles_of_strtod(void **state) {
         text[(size_t)nrand48(seed) % field.bytes] = i % 2 == 0 ? '/' : ':';
         assert_false(score_read_all(&field, (uint8_t[]){0}, 1, false, &score));
     }
+    for (int i = 0; i < 100000; i++) {
+        char brief[9] = "";
+        double all;
+        for (int k = 0; k <= i % 8; k++) brief[k] = "0123456789012345..--+e/:"[nrand48(seed) % 24];
+        const struct slice field = slice_of_text(brief);
+        const bool is_number = score_read(field, false, &score);
+        assert_int_equal(score_read_all(&field, (uint8_t[]){0}, 1, false, &all), is_number);
+        if (is_number) assert_memory_equal(&all, &score, sizeof score);
+    }
     for (struct slice rest = slice_of_text("nan inf 1e999 . - 1e 0x1 1.2.3 %"); rest.bytes > 0;)
         assert_false(score_read(scan_word(&rest), false, &score));
 }
