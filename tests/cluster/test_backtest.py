@@ -241,6 +241,7 @@ def odd_numbers_are_clamped_or_refused_by_name(folder: Path) -> None:
         ("subject,llr", [2], 'log-likelihoods of "a"'),
         ("subject,vote", ["a"], 'log-likelihoods of "a"'),
         ("subject,loglik_a,loglik_b,loglik_c", [0, -1, -2], '"loglik_c"'),
+        ("subject,loglik_a,loglik_b", [0, "(3)"], '"loglik_b" are not numbers'),
         ("subject,a,b", [0.25, 0.75], "--scores probabilities"),
     ):
         table(files[1], heading, ((f"q{i}", *cells) for i in range(300)))
@@ -259,6 +260,8 @@ def bad_answers_are_named(folder: Path) -> None:
     assert "that no sensor has: 1" in refusal(folder, *files, expect=0)
     truth.write_text(text.replace("q", "other"))
     assert "answers none" in refusal(folder, *files)
+    table(truth, "subject", [["q0"], ["q1"]])
+    assert "no column has the answers" in refusal(folder, *files)
     table(truth, "truth", [["a"], ["b"]] * 100)
     nameless = table(files[0], "loglik_a,loglik_b", [[0, -9], [-9, 0]] * 100)
     assert result(folder, nameless)[1]["answers"] == 200
@@ -291,7 +294,7 @@ def names_stay_text(folder: Path) -> None:
 def public_streams(folder: Path) -> None:
     paths = sorted(Path(os.environ["STREAMS"]).glob("*.csv.xz")) if os.environ.get("STREAMS") else []
     if not paths:
-        skips.skip("STREAMS names no folder of public streams")
+        skips.skip("STREAMS is not set")
     for path in paths:
         with lzma.open(path, "rt") as file:
             heading, *rows = csv.reader(file)

@@ -61,7 +61,7 @@ def every_kind_of_table_is_read_alike() -> None:
         ARRAY.tolist(),
         numpy.asfortranarray(ARRAY) + 1000,
         [frame.iloc[:, ::-1] for frame in FRAMES.values()],
-        [polars.read_csv(path).select("loglik_occupied", empty="loglik_empty") for path in FILES],
+        [polars.DataFrame({"loglik_occupied": rows[:, 1], "empty": rows[:, 0]}) for rows in ARRAY],
         [[{"occupied": b, "empty": a} for a, b in rows] for rows in ARRAY],
     ):
         assert credimus.backtest(logliks, TRUTHS.tolist(), NAMES).answers == wanted

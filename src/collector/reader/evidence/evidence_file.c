@@ -58,6 +58,9 @@ static enum status evidence_refuse_lack(const struct evidence_file *file, struct
     struct names names = {""};
     for (uint32_t i = 0; i < row->record->count; i++)
         if (row->roles[i] == COLUMN_REMARK) (void)names_add(&names, row->record->columns[i].name);
+    if (file->reading->is_tracked && file->reading->wants_answers)
+        return blame_line(ret_blame, row->record->line, STATUS_MISSING,
+                          "no column has the answers; call it \"truth\", or add --column truth=NAME");
     TRY(layout_check_unnamed(row, ret_blame));
     bool is_evidence = row->has[COLUMN_OBSERVATION] || row->has[COLUMN_QUESTION] || row->record->form != NULL ||
                        file->reading->topic != NULL;

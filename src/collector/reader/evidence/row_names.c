@@ -167,6 +167,6 @@ enum status row_set_subject(struct row_work *work) {
 }
 
 enum status row_refuse_nameless(const struct row_work *work) {
-    return blame_line(work->blame, work->row->record->line, STATUS_MISSING,
-                      "this row names no subject; add --subject NAME, or --column subject=COLUMN");
+    return blame_line(work->blame, work->row->record->line, STATUS_MISSING, "this row names no subject%s",
+                      work->reading->is_tracked ? "" : "; add --subject NAME, or --column subject=COLUMN");
 }

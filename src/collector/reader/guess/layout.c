@@ -247,6 +247,12 @@ static enum status layout_find_logliks(struct evidence_row *row, const struct up
     layout_recount(row);
     if (row->layout.shape == LAYOUT_COLUMNS) return layout_find_subject(row, reading, ret_blame);
     while (missing + 1 < row->layout.count && has[missing]) missing++;
+    for (uint32_t i = 0; i < row->record->count; i++)
+        if (row->layout.classes[i] != PLAIN_NO_VOTE && !survey_is_numeric(row->surveyed[i]) &&
+            row->surveyed[i]->filled > 0)
+            return blame_line(ret_blame, row->record->line, STATUS_BAD_VALUE,
+                              "most cells of \"%.*s\" are not numbers like -3.2", (int)row->record->names[i].bytes,
+                              (const char *)row->record->names[i].data);
     const char *name = (const char *)row->layout.names[missing].data;
     return blame_line(
         ret_blame, row->record->line, STATUS_MISSING,
