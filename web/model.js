@@ -99,12 +99,15 @@ export const hasTotals = (mode) => mode !== 'panel' && mode !== 'number';
 const isPromiseWhole = ({ mode, promise, textbook, hypotheses, terms: its }) => (['median', 'independent'].includes(mode)
   ? its && promise?.members >= Math.max(1, promise?.totals.length) && promise.members <= MEMBERS_MAX && textbook?.log_odds_quanta.length === hypotheses.length : !promise);
 
+/** @param {ReturnType<typeof belief>} question */
+const isCaseOf = ({ jury, mode }) => jury !== null || mode === 'tracked';
+
 /** `top` indexes the leading hypothesis; `isOpen` means that it still takes evidence. A case, of a calibrated jury or a topic of questions,
  *  has no probabilities. @param {unknown} value */
 export function readQuestion(value) {
   const question = belief(value);
   const { hypotheses: { length }, log_odds_quanta: logOdds, standing } = question;
-  const isCase = question.jury !== null || question.mode === 'tracked';
+  const isCase = isCaseOf(question);
   const shares = isCase ? 0 : length;
   if ((question.number ? length > 0 : length < 2) || question.posterior.length !== shares || logOdds.length !== shares) fail('posterior');
   if (question.number?.value && !question.number.ranges) fail('ranges');
