@@ -25,7 +25,8 @@ FOR_LISTS = {"/v1/topics/{topic}/list", "/v1/topics/{topic}/certificate", "/v1/g
 READS_WITH_A_BODY = {"/v1/lookup", "/v1/topics/{topic}/lookup", "/v1/topics/{topic}/reports"}
 FOR_WRITERS = {"/v1/questions", "/v1/evidence", "/v1/retract", "/v1/close", "/v1/hosts/{host}/retract",
                "/v1/topics/{topic}/sources", "/v1/topics/{topic}/unblocks", "/v1/topics/{topic}/spot-checks",
-               "/v1/topics/{topic}/spot-checks/{check}/answers", "/v1/topics/{topic}/spot-checks/{check}/abandon"}
+               "/v1/topics/{topic}/spot-checks/{check}/answers", "/v1/topics/{topic}/spot-checks/{check}/abandon",
+               "/v1/topics/{topic}/answers"}
 FOR_HOSTS = {"/v1/topics/{topic}/sightings", "/v1/topics/{topic}/unbans"}
 LIMITED = re.compile(
     r"/v1/(evidence|retract|topics|juries|status|verdicts|genesis|successors|handovers/.*|token"

@@ -621,6 +621,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [10] = "125a6460f8e188425c160c6793cf97dac8092226af83da5d73c1b05024f1c156",
         [11] = "87030be6d34835de24e00d40ca75a9745b0a8e8e7c49ddaa4e9cc2b1093c444f",
         [12] = "4c8242e33064632f04041577c78f65ec985ee0d714c1bca28b89e48899bdb267",
+        [13] = "49e5e0252081e2c66058d3ab0a9ac8e229f3cea6e1d631930681009a600522ce",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];
