@@ -5,8 +5,8 @@
 #ifndef CREDIMUS_TRACK_H
 #define CREDIMUS_TRACK_H
 
-#include "credimus/group_check.h"
-#include "credimus/verify.h"
+#include "group_check.h"
+#include "verify.h"
 
 #ifdef __cplusplus
 extern "C" {

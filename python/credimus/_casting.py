@@ -57,7 +57,7 @@ def cast_plain(connection: Connection, jury: Topic, subjects: object, votes: obj
     if jury.kind != "jury":
         raise ValueError(f"{jury.topic} is a {jury.kind}, not a jury")
     if jury.terms.one_in is not None:
-        raise TypeError(f"ballots is of type {type(votes).__name__}; a calibrated jury takes Ballots")
+        raise TypeError(f"ballots is of type {type(votes).__name__}; this jury takes Ballots from a Calibration")
     names, said, hypotheses = subjects_of(subjects), listed(votes, "ballots"), Names(jury.hypotheses)
     check_same_cases(("ballots", len(said), index_of(votes)), ("subjects", len(names), index_of(subjects)))
     items: dict[str, Fields] = {}

@@ -1,5 +1,6 @@
 // Juries on the page, against the real group of jury_world.py.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import {
   DESKTOP, api, count, downloadAndRun, edit, faultsOfViews, fetchPatiently, go, linkTo, load, pageTest, press, rewrite, see, seeTexts, shot, world,
 } from './page/harness.mjs';
@@ -126,3 +127,21 @@ pageTest('every view of a jury fits a phone and a desktop, and axe finds nothing
     }), []);
   }
 });
+
+// Each of these has a page of its own, since any two of them are rival histories.
+const TRACKS = 'import json, topics, tracks; print(json.dumps([topics.Group({}).genesis, {it["about"]: it["file"] for it in tracks.vectors()}]))';
+const [tracksGenesis, tracks] = JSON.parse(execFileSync('python3', ['-Bc', TRACKS], { cwd: new URL('../oracle', import.meta.url) }));
+for (const [about, words] of [
+  ['a verdict with {}', /Answerfraud.*If east answers truly.*Of 3,778 answered questions that were fraud, 4 got.*9 verdicts await their answers, and 1 is overdue/],
+  ['no verdict for low_credit', /That there is no verdict.*ReasonToo few answers had confirmed such calls.*If east answers truly/],
+  ['an open question', /The question is still open/],
+  ['a table of questions', /5 cases, 2 of them decided.*If east answers truly.*=1Undecidedlow credit/],
+]) {
+  pageTest(`${about} is received with its record, and not as a jury’s`, async (page) => {
+    await load(page, '#/');
+    await receive(page, tracks[about]);
+    await page.locator('#genesis-file').setInputFiles({ name: 'genesis.json', mimeType: 'text/plain', buffer: Buffer.from(tracksGenesis) });
+    await see(page, '#claim', words);
+    assert.doesNotMatch(await page.locator('#claim').textContent(), /odds|ballot|%|NaN|undefined/i);
+  });
+}

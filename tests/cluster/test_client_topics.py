@@ -165,6 +165,16 @@ def check_late_and_many(cluster: Cluster) -> None:
     assert (said.counts["accepted"], len(said.rows), said.rows[-1][0]) == (1, 10_001, "10000"), said.counts
 
 
+def check_waiting_max(cluster: Cluster) -> None:
+    """A table that ends with the last verdict that had room must pass the verifier's own test."""
+    members, known = adopt(cluster, "few", **QUESTIONS, waiting_max=2), [f"k{i}" for i in range(50)]
+    all_find_worn(members, known)
+    members[0].answer([subject, "worn"] for subject in known)
+    all_find_worn(members, ["a", "b", "c"])
+    assert members[0].follow(capacity=52).rows[-1][:3] == ["b", "worn", ""]
+    assert members[0].follow().rows[-1][:3] == ["c", "", "too_many_waiting"]
+
+
 def check_juries(cluster: Cluster) -> None:
     plain = adopt(cluster, "review", kind="jury")
     assert plain[0].vote([["c1", "pass"], ["c2", "pas"]])[:3] == (ARGUMENT, "ARGUMENT", 1)
@@ -200,5 +210,6 @@ with Cluster(4) as group:
     check_bad_rows(pumps)
     check_lies(pumps[1])
     check_waiting(group, pumps, reached)
+    check_waiting_max(group)
     check_juries(group)
     check_late_and_many(group)

@@ -84,10 +84,8 @@ class Verify(unittest.TestCase):
             claims += [f"offsetof({kind.__doc__}, {name}) == {getattr(kind, name).offset}" for name, _ in kind._fields_]
         with tempfile.NamedTemporaryFile("w", suffix=".c") as file:
             print(*(f'_Static_assert({claim}, "");' for claim in claims), sep="\n", file=file, flush=True)
-            headers = [
-                f"-include{SOURCE}/include/credimus/{name}.h" for name in ("spot_report", "group_check", "report")
-            ]
-            subprocess.run(["cc", "-fsyntax-only", *headers, file.name], check=True)
+            headers = [f"-include{path}" for path in SOURCE.glob("include/credimus/*.h")]
+            subprocess.run(["cc", "-fsyntax-only", f"-I{SOURCE}/include", *headers, file.name], check=True)
 
     def test_the_module_has_the_version_of_the_program(self) -> None:
         said = subprocess.check_output([os.environ["CREDIMUS"], "--version"], text=True)
