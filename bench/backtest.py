@@ -59,12 +59,13 @@ def main() -> None:
         folder, answers = pathlib.Path(name), f"{name}/truth.csv"
         files = [f"{name}/m{i}.csv" for i in range(SENSORS)]
         outputs = ["-o", f"{name}/verdicts.csv", "--report", f"{name}/record.html"]
+        command = [options.binary, "backtest", *files, "--answers", answers, *outputs]
         for questions, digits in itertools.product(options.cases, ("three decimals", "all digits")):
             subprocess.run([sys.executable, "-c", WRITE, str(questions), digits, answers, *files], check=True)
             ours: list[tuple[float, ...]] = []
             theirs: list[tuple[float, ...]] = []
             for _ in range(options.runs):
-                ours.append(measure([options.binary, "backtest", *files, "--answers", answers, *outputs], folder / "said"))
+                ours.append(measure(command, folder / "said"))
                 peak_mb = measure([sys.executable, "-c", POLARS, answers, *files], folder / "said").peak_mb
                 theirs.append((*map(float, (folder / "said").read_text().split()), peak_mb))
             check(folder / "verdicts.csv", questions)

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from ctypes import byref, c_char_p, c_double, c_size_t, c_void_p, create_string_buffer
 from dataclasses import dataclass
 from numbers import Integral
-from typing import Any, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 from . import _library
 from ._arrays import Rows, address, call, is_missing, numeric, pieces, zeros
@@ -82,7 +82,7 @@ class _Headings(Names):
         return super().find(text_of(label).removeprefix("loglik_")) if place is None else place
 
 
-def _pack(table: Any, names: Names, place: str) -> "array[int]":
+def _pack(table: object, names: Names, place: str) -> "array[int]":
     """One sensor's log-likelihoods, as the bytes that members keep."""
     count = len(names.texts)
     rows = numeric(table)
@@ -95,7 +95,7 @@ def _pack(table: Any, names: Names, place: str) -> "array[int]":
         raise ValueError(f"{place} has the shape {rows.shape}; expected a row of {count} numbers for each question")
 
     def read(at: int) -> list[float]:
-        cells = [None] * count if is_missing(rows[at]) else names.arrange(rows[at], f"{place}[{at}]")
+        cells = [math.nan] * count if is_missing(rows[at]) else names.arrange(rows[at], f"{place}[{at}]")
         return [math.nan if is_missing(cell) else float(cell) for cell in cells]
 
     packed, bad = zeros("B", len(rows) * count), c_size_t()
@@ -122,8 +122,8 @@ def _describe(record: object, hypotheses: Sequence[str], sensors: Sequence[str],
 
 
 def backtest(
-    logliks: Any,
-    truths: Any,
+    logliks: Iterable[object],
+    truths: Iterable[object],
     hypotheses: Iterable[object],
     *,
     one_in: int = 20,

@@ -1,4 +1,4 @@
-"""A group with topics of questions. `pumps` has earned verdicts and then failed on one truth; `fresh` has nothing yet."""
+"""A group with topics of questions. `pumps` has earned verdicts and then failed; `fresh` has nothing yet."""
 
 from typing import Any
 

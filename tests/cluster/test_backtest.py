@@ -47,8 +47,10 @@ class Model:
         return sum(terms) - sum(max(0, term) for term in terms[: self.liars])
 
     def call(self, rows: list[list[float]]) -> int | None:
-        clears = (a for a in self.every if all(self.lead(rows, a, b) > self.thresholds[b] for b in self.every if b != a))
-        return next(clears, None)
+        for a in self.every:
+            if all(self.lead(rows, a, b) > self.thresholds[b] for b in self.every if b != a):
+                return a
+        return None
 
     def verdict(self, call: int | None) -> int | None:
         is_within = all(20 * self.wrong[b] <= self.answered[b] for b in self.every if b != call)

@@ -144,8 +144,9 @@ int credimus_backtest_run(const struct credimus_backtest *backtest, int8_t *verd
     const char *flaw = backtest_flaw(backtest);
     if (flaw != NULL) return backtest_refuse(flaw, fault);
     if (size < sizeof *record) return (int)library_refuse(STATUS_NO_SPACE, "size: see credimus_backtest_size", fault);
-    struct backtest_replay replay = {backtest, record, verdicts, reasons,
-                                     .quorum = quorum_size(backtest->sensors, THRESHOLD_DEFAULT)};
+    struct backtest_replay replay = {backtest, record, .quorum = quorum_size(backtest->sensors, THRESHOLD_DEFAULT)};
+    replay.verdicts = verdicts;
+    replay.reasons = reasons;
     replay.evidence = (struct track_evidence){replay.steps, backtest->sensors, quorum_minority(backtest->sensors)};
     memset(record, 0, sizeof *record);
     record->terms = backtest_terms_of(*backtest);
