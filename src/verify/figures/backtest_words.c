@@ -65,7 +65,7 @@ static void backtest_put_remedy(struct prose *prose, const struct credimus_backt
     else if (reason == REASON_WEAK_EVIDENCE && quorum_minority(terms->sensors) > 0)
         prose_put(
             prose,
-            " The strongest %u of the reports on each question are left out, since those might be lies. More sensors that see the truth would help.",
+            " The rule leaves out the strongest %u of the reports on each question, in case of lies. More sensors that see the truth would help.",
             quorum_minority(terms->sensors));
     else if (reason == REASON_WEAK_EVIDENCE)
         prose_put(prose, " More sensors that see the truth would help.");
