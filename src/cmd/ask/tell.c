@@ -62,11 +62,12 @@ static int tell_set_named(const struct invocation *invocation, json_t *tell) {
          name = *end == ',' ? end + 1 : NULL) {
         end = strchrnul(strchrnul(name, '='), ',');
         const char *equals = memrchr(name, '=', (size_t)(end - name));
-        const size_t bytes = equals != NULL ? (size_t)(equals - name) : 0;
-        if (json_object_getn(named, name, bytes) != NULL)
-            return command_misuse(invocation, "--loglik names \"%.*s\" twice", (int)bytes, name);
-        if (bytes == 0 ||
-            json_object_setn_new(named, name, bytes, json_stringn(equals + 1, (size_t)(end - equals - 1))) != 0)
+        char key[HYPOTHESIS_BYTES_MAX + 2];
+        (void)snprintf(key, sizeof key, "%.*s", equals != NULL ? (int)(equals - name) : 0, name);
+        if (json_object_get(named, key) != NULL)
+            return command_misuse(invocation, "--loglik names \"%s\" twice", key);
+        if (equals == NULL || key[0] == '\0' ||
+            json_object_set_new(named, key, json_stringn(equals + 1, (size_t)(end - equals - 1))) != 0)
             return command_misuse(invocation, "--loglik takes a name with each number, like empty=-3.2,occupied=0");
     }
     return COMMAND_DONE;
