@@ -107,6 +107,9 @@ def check_importing(cluster: Cluster) -> None:
         (["id,worn,sound", "x,0,-1", "y,nan,0"], ":3:"),
         (["id,vote", "x,worn"], "log-likelihoods"),
         (["worn,sound", "0,-1"], "subject"),
+        (["id,neg_loglik_worn,neg_loglik_sound", "x,3,0.5"], "change their signs"),
+        (["id,-loglik_worn,-loglik_sound", "x,3,0.5"], "change their signs"),
+        (["id,worn,sound", "x,0.2,0.003", "y,0.00001,0.4"], "look like likelihoods"),
     ]:
         said = say(cluster, "import", first, write(cluster, "bad.csv", *lines), *TOPIC, expect=1)
         assert words in said, said
@@ -156,6 +159,9 @@ def check_answering(cluster: Cluster) -> None:
     assert "1 answer accepted" in say(
         cluster, *answer, "--from", write(cluster, "due.csv", table[0], table[1].replace(",,", ",worn,"), table[2])
     )
+    verdicts = write(cluster, "verdicts.csv", "subject,status,outcome,reason,reports", "q0,decided,worn,,4")
+    assert "a table of verdicts" in say(cluster, *answer, "--from", verdicts, expect=1)
+    assert "1 given before" in say(cluster, *answer, "--from", verdicts, "--column", "truth=outcome")
     rows = [f"{one},{rival_of(one)}" for one in subjects("q", 120)[4:]]
     said = say(
         cluster,

@@ -137,6 +137,13 @@ static enum status jury_take_truth(const struct row_work *work, struct predictio
                                                                              : STATUS_OK;
 }
 
+/* Verdicts that came back as their own answers would make a spotless record (publish/case_table.h). */
+static bool jury_is_verdict(const struct evidence_row *row, uint32_t column) {
+    return column > 0 && scan_is(row->record->names[column], "outcome") &&
+           scan_is(row->record->names[column - 1], "status") &&
+           scan_is(row->record->values[column - 1], "decided undecided");
+}
+
 /* A checker's answer need not be a class, so its receiver gets the word too. */
 static enum status jury_put_written(struct row_work *work, struct prediction *prediction, struct upload *upload) {
     const struct evidence_row *row = work->row;
@@ -144,6 +151,10 @@ static enum status jury_put_written(struct row_work *work, struct prediction *pr
     if (column == LAYOUT_NONE || (row->roles[column] != COLUMN_TRUTH && row->spreads > 1))
         return blame_line(work->blame, prediction->line, STATUS_MISSING,
                           "no one column has the answers; name it with --column truth=NAME");
+    if (work->reading->is_tracked && jury_is_verdict(row, column) &&
+        !guide_assigns(work->reading->guide, COLUMN_TRUTH))
+        return blame_line(work->blame, prediction->line, STATUS_CONFLICT,
+                          "this is a table of verdicts, which can't answer themselves; add a column \"truth\"");
     const enum status status = row_read_label(work, column, &prediction->truth);
     if (row->layout.is_exact) TRY(status);
     if (status != STATUS_OK) prediction->truth = PLAIN_NO_VOTE;

@@ -260,15 +260,45 @@ static enum status layout_find_logliks(struct evidence_row *row, const struct up
         name, name);
 }
 
+/* Negated log-likelihoods would favour the least likely hypothesis. */
+static enum status layout_check_signs(const struct evidence_row *row, struct blame *ret_blame) {
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        const struct slice name = row->record->names[i];
+        const struct heading heading = heading_of_class(name);
+        if (row->roles[i] != COLUMN_LOGLIK || !heading.is_marked) continue;
+        if (words_occur(heading.judge, "neg|negative|negated|minus|nll") ||
+            (name.data[0] == '-' && heading.word.data != name.data))
+            return blame_line(ret_blame, row->record->line, STATUS_CONFLICT,
+                              "\"%.*s\" seems to hold negated log-likelihoods; change their signs, and the heading",
+                              (int)name.bytes, (const char *)name.data);
+    }
+    return STATUS_OK;
+}
+
+/* Likelihoods need not add up to 1. */
+static bool layout_has_likelihoods(const struct evidence_row *row) {
+    bool has_fractions = false;
+    for (uint32_t i = 0; i < row->record->count; i++) {
+        if (row->roles[i] != COLUMN_LOGLIK) continue;
+        if (row->surveyed[i]->negatives + row->surveyed[i]->large > 0) return false;
+        has_fractions |= row->surveyed[i]->fractions > 0;
+    }
+    return has_fractions;
+}
+
 /* Log-likelihoods may be above 0. But probabilities that were taken for them would say next to nothing. */
 static enum status layout_scale_logliks(struct evidence_row *row, enum score_scale given, struct blame *ret_blame) {
     struct vote_layout *layout = &row->layout;
     const enum score_scale seen = layout_scale_of(row);
     layout->scale = given != SCALE_UNKNOWN ? given : SCALE_LOGARITHMS;
     layout->is_shifted = layout->scale >= SCALE_LOGARITHMS;
-    if (given != SCALE_UNKNOWN || seen >= SCALE_LOGARITHMS ||
-        (seen != SCALE_PERCENTAGES && !layout_has_probabilities(row)))
-        return STATUS_OK;
+    if (given != SCALE_UNKNOWN || seen >= SCALE_LOGARITHMS) return STATUS_OK;
+    if (seen != SCALE_PERCENTAGES && !layout_has_probabilities(row))
+        return layout_has_likelihoods(row)
+                   ? blame_line(
+                         ret_blame, row->record->line, STATUS_CONFLICT,
+                         "these numbers look like likelihoods; if they are, give their logarithms, and else add --scores logarithms")
+                   : STATUS_OK;
     const char *likely = seen == SCALE_PERCENTAGES ? "percentages" : "probabilities";
     return blame_line(ret_blame, row->record->line, STATUS_CONFLICT,
                       "these numbers look like %s; if they are, add --scores %s, and else --scores logarithms",
@@ -303,6 +333,7 @@ enum status layout_propose(struct evidence_row *row, const struct upload_reading
     layout_find_owners(row, reading);
     row->has[COLUMN_VALUE] = has_value;
     if (upload_takes_logliks(reading)) {
+        TRY(layout_check_signs(row, ret_blame));
         TRY(layout_scale_logliks(row, given, ret_blame));
         return layout_check_rest(row, reading->guide, ret_blame);
     }
