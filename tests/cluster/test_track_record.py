@@ -299,8 +299,23 @@ def check_limited_token(cluster: Cluster) -> None:
         assert "NOT_ALLOWED" in refusal(checker, f"/v1/topics/pumps/{path}", body, token)
 
 
+def check_resubmitting(cluster: Cluster) -> None:
+    """What `refound` has saved may hold an answer and then its corrections. The last one counts."""
+    checker, file = cluster.members[0], pathlib.Path(cluster.directory, "lost.items")
+    adopt(cluster, "lost")
+    seal(cluster, "lost", ["q0"])
+    head = bytes([0x84, 12, 0x50]) + bytes.fromhex(read(checker, "lost", "q0")["question"])
+    for values in [(0, 0), (1, 1)], [(0, 1), (1, 1)]:
+        file.write_bytes(b"".join(head + bytes(value_and_is_correction) for value_and_is_correction in values))
+        cluster.run("resubmit", checker.directory, str(file))
+        cluster.settle()
+        assert [one["answered"] for one in record(checker, "lost")["hypotheses"]] == [0, 1]
+
+
 def check_successor(cluster: Cluster) -> None:
     """It has the record and the waiting questions, but not the log with their subjects."""
+    if cluster.members[0].node is not None:  # `group continue` is for the native engine
+        return
     checker, some = cluster.members[0], subjects("kept", 4)
     adopt(cluster, "pumps", answer_within=600)
     seal(cluster, "pumps", some)
@@ -339,6 +354,8 @@ def check_absences(cluster: Cluster) -> None:
         ]
         == 1
     )
+    if reader.node is not None:  # CometBFT needs four members
+        return
     roster.propose(cluster, cluster.members, reader.status()["epoch"], change="remove", member="m3")
     assert "m3 is no member" in causes(reader, "quiet")["track_no_checker"]
     assert record(reader, "pumps")["answers"] > 100
@@ -355,10 +372,11 @@ with Cluster(4) as group:
         check_refusal_on_execution,
         check_draw,
         check_limited_token,
+        check_resubmitting,
         check_successor,
         check_absences,
     ):
         check(group)
 
-with Cluster(1, rules=12) as group:
+with Cluster(1, rules=12, engine="native") as group:
     assert "needs rules 13" in refusal(group.members[0], "/v1/topics/pumps/proposals", TERMS)

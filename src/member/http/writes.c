@@ -467,10 +467,23 @@ static enum status submit_draft(struct request *request, struct replica_time now
     return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
 }
 
+/* Whether this member's lane has a different answer to the item's question that is not executed yet. */
+static bool writes_has_rival_truth(const struct request *request, const struct draft *draft) {
+    uint8_t bytes[ITEM_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
+    struct dedup_place place;
+    struct replica_lane lane;
+    replica_lane(http_replica(request->http), request->http->self, &lane);
+    return recall_find(request->http->index, &hashed, &place) == DEDUP_DIFFERENT && place.seq > lane.committed_seq;
+}
+
 /* An item that a lane has accepted before is complete: a question has its commitment, and a secret vote is hidden. */
 static enum status submit_verbatim(struct request *request, struct replica_time now, struct draft *draft,
                                    struct refusal *ret_refusal) {
     enum status status = submit_item(request, now, draft);
+    if (draft->item.kind == ITEM_TRUTH && status == STATUS_DUPLICATE && writes_has_rival_truth(request, draft))
+        return refusal_say(ret_refusal, STATUS_ANSWERED, "another answer to this question is on its way");
     if (draft->item.kind == ITEM_TRUTH && (status == STATUS_DUPLICATE || status == STATUS_NOT_DUE)) {
         request->submission.duplicates++;
         return STATUS_OK;
