@@ -22,10 +22,11 @@ PROSE_DETAILS = re.compile(
     r"|: a report can't outlast|^witnesses: the group has only"
     r"|^(odds|by_class): only a calibrated jury|: a calibrated jury has no |^give either after or since"
     r"|^gap: only a jury with checkers|^checkers: (no member is called|such a jury needs one_in|name at least one)"
+    r"|^checker: (no member is called|a topic of questions needs)|^hypotheses: a topic of questions needs"
     r"|^name the report by author and observation, or by"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6, "for": 6, "relative_tolerance": 6, "gap": 6,
-            "time_limit": 6}
+            "time_limit": 6, "answer_within": 6}
 
 
 def is_beyond_schema(item: dict, field: str) -> bool:
@@ -37,7 +38,8 @@ def is_beyond_schema(item: dict, field: str) -> bool:
         return -Decimal(repr(value)).as_tuple().exponent > DECIMALS[field]
     if field in ("cap", "tolerance") and item.get("mode") == "number":
         return True
-    ranged = ("cap", "decide_at", "window", "lifetime", "observed_at", "for", "until", "gap", "time_limit")
+    ranged = ("cap", "decide_at", "window", "lifetime", "observed_at", "for", "until", "gap", "time_limit",
+              "answer_within")
     return field in ranged and isinstance(value, str)
 
 
@@ -59,6 +61,8 @@ def is_unusual_value(case: Case, detail: str) -> bool:
         return is_over or len({one["name"] for one in lists}) < len(lists)
     if detail.startswith("observation: expected 1 to 128 bytes") and "observation" in (case.query or {}):
         return len(case.query["observation"].encode()) > 128
+    if detail == "checker: expected a member's name":
+        return not re.fullmatch("[a-z0-9]{1,16}", case.body["checker"])
     if detail.startswith("give one subject"):
         return case.body.isspace() or len(case.body.encode()) > 4096
     if detail.startswith("a content is named by"):
@@ -97,4 +101,5 @@ def before_call(_context: HookContext, case: Case, kwargs: dict) -> None:
         if isinstance(place, dict) and re.fullmatch("[0-7][0-9a-fA-F]{31}", str(place.get("question"))):
             place["question"] = os.environ["QUESTION"]
         if isinstance(place, dict) and re.fullmatch("[a-m][a-z0-9-]{0,31}", str(place.get("topic"))):
-            place["topic"] = "threats"
+            is_tracked = re.fullmatch("/v1/topics/{topic}/(answers|due|record)", case.path)
+            place["topic"] = "pumps" if is_tracked else "threats"

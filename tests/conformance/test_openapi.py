@@ -9,12 +9,16 @@ import subprocess
 import sys
 
 from cluster import SEED, Cluster
+from tracked import adopt, answer, seal, subjects
 
 HERE = pathlib.Path(__file__).resolve().parent
 
 with Cluster(4) as cluster:
     member = cluster.members[0]
     question = member.ask(title="Rain?", hypotheses=["yes", "no"], mode="panel", family="phishing")
+    adopt(cluster, "pumps")
+    seal(cluster, "pumps", subjects("q", 4))
+    answer(cluster, "pumps", subjects("q", 2))
     command = [
         pathlib.Path(sys.executable).with_name("schemathesis"),
         f"--config-file={HERE / 'schemathesis.toml'}",
