@@ -58,6 +58,16 @@ def print_rounds(title: str, rounds: int, seen: dict[str, dict[str, list[float]]
             print(f"    {statistics.median(figures):8.{digits}f} ({spread})  {system}")
 
 
+def take_turns(title: str, rounds: int, systems: dict[str, Callable[[], dict[str, float]]]) -> None:
+    """Measures each system once in each round, and prints the figures."""
+    seen: dict[str, dict[str, list[float]]] = {}
+    for _ in range(rounds):
+        for system, measure in systems.items():
+            for what, figure in measure().items():
+                seen.setdefault(what, {}).setdefault(system, []).append(figure)
+    print_rounds(title, rounds, seen)
+
+
 class Group(Protocol):
     size: int
     pids: list[int]

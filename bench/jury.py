@@ -8,7 +8,6 @@ verdict, with all members up and with one killed.
 """
 
 import argparse
-import collections
 import concurrent.futures
 import functools
 import pathlib
@@ -177,7 +176,6 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--order", choices=ORDERS, action="append")
     options = parser.parse_args()
-    seen: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
     with tempfile.TemporaryDirectory() as name:
         folder, cases = pathlib.Path(name), options.cases or (300 if options.early else DAY)
         systems: dict[str, Callable[[], Figures]]
@@ -196,11 +194,7 @@ def main() -> None:
             }
         if options.cometbft:
             systems["CometBFT"] = functools.partial(run_cometbft, options.cometbft)
-        for _ in range(options.rounds):
-            for system, measure in systems.items():
-                for what, figure in measure().items():
-                    seen[what][system].append(figure)
-    groups.print_rounds(f"{MEMBERS} members, {cases} cases", options.rounds, seen)
+        groups.take_turns(f"{MEMBERS} members, {cases} cases", options.rounds, systems)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,6 @@ With --week, they judge seven days of questions that nobody answers, and only a 
 """
 
 import argparse
-import collections
 import concurrent.futures
 import functools
 import pathlib
@@ -95,7 +94,7 @@ def run_day(binary: str, folder: pathlib.Path, questions: int) -> jury.Figures:
 
 
 def run_week(binary: str, folder: pathlib.Path, questions: int) -> jury.Figures:
-    """A first day is answered, so that the member's caches and buffers have their working size before the week begins."""
+    """A first day is answered, so that a member's caches and buffers have their working size before the week."""
     with Cluster(jury.MEMBERS, binary) as cluster:
         pids = earn_record(cluster, folder)
         idle = jury.mean_of(pids, "status", "VmRSS") / 1000
@@ -124,7 +123,6 @@ def main() -> None:
     parser.add_argument("--week", action="store_true")
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
-    seen: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
     with tempfile.TemporaryDirectory() as name:
         write_readings(pathlib.Path(name), max(options.questions, HISTORY))
         run = run_week if options.week else run_day
@@ -133,11 +131,7 @@ def main() -> None:
         }
         if options.cometbft:
             systems["CometBFT"] = functools.partial(run_cometbft, options.cometbft)
-        for _ in range(options.rounds):
-            for system, measure in systems.items():
-                for what, figure in measure().items():
-                    seen[what][system].append(figure)
-    groups.print_rounds(f"{jury.MEMBERS} members, {options.questions} questions a day", options.rounds, seen)
+        groups.take_turns(f"{jury.MEMBERS} members, {options.questions} questions a day", options.rounds, systems)
 
 
 if __name__ == "__main__":
