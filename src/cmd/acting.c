@@ -3,8 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cmd/confined/confined.h"
 #include "cmd/lists/this_host.h"
 #include "cmd/options.h"
+#include "cmd/terminal/named_files.h"
 #include "home/owner.h"
 
 /* NULL: it has none. */
@@ -52,11 +54,13 @@ int command_run(const struct invocation *invocation) {
     const char *directory = acting_directory(invocation);
     acting_name_files(invocation, directory);
     int code = directory == NULL || options_is_url(directory) || owner_act_for(directory)
-                   ? acting_run(invocation, directory)
+                   ? COMMAND_DONE
                    : command_refuse(invocation, status_name(STATUS_NOT_ALLOWED),
                                     "%s belongs to another user, and root may not change its user here; "
                                     "run the command as the directory's owner",
                                     directory);
+    if (code == COMMAND_DONE && !confined_is_child()) code = named_files_check(invocation);
+    if (code == COMMAND_DONE) code = acting_run(invocation, directory);
     owner_act_as_root();
     owner_forget_names();
     return code;

@@ -3,7 +3,7 @@ cmd_library_sources = files(
   # The table of commands and the command line.
   'acting.c', 'command.c', 'commands.c', 'completion.c', 'manual_page.c', 'options.c', 'typo.c',
   # Shared: the screen and output files.
-  'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
+  'terminal/named_files.c', 'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
   # Shared: the client of a member's API.
   'client/client.c', 'client/evidence.c', 'client/find_question.c', 'client/local.c', 'client/rules.c',
   'client/settings_line.c', 'client/succession.c',

@@ -11,7 +11,7 @@
 #include "cmd/confined/confined.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/guide_options.h"
-#include "cmd/spot/spot_options.h"
+#include "cmd/terminal/named_files.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
 #include "figures/track_report.h"
@@ -260,21 +260,12 @@ static int backtest_check_paths(const struct invocation *invocation) {
     if (answers == NULL) return command_misuse(invocation, "give the file of what was true with --answers FILE");
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
         for (uint32_t before = 0; before < i; before++)
-            if (spot_is_same_file(invocation->arguments[i], invocation->arguments[before]))
+            if (named_files_are_same(invocation->arguments[i], invocation->arguments[before]))
                 return command_misuse(invocation, "file %u is given twice, and would count as two sensors",
                                       before + 1);
-    for (size_t k = 0; k < sizeof outputs / sizeof *outputs; k++) {
-        bool is_read = spot_is_same_file(outputs[k], answers);
-        for (uint32_t i = 0; i < invocation->arguments_count; i++)
-            is_read |= spot_is_same_file(outputs[k], invocation->arguments[i]);
-        if (is_read)
-            return command_misuse(invocation, "%s is among the files to read; give the output another name",
-                                  outputs[k]);
+    for (size_t k = 0; k < sizeof outputs / sizeof *outputs; k++)
         if (outputs[k] != NULL && output_check_name(invocation, outputs[k]) != COMMAND_DONE) return COMMAND_USAGE;
-    }
-    return spot_is_same_file(outputs[0], outputs[1])
-               ? command_misuse(invocation, "%s would be written twice; give --report another name", outputs[1])
-               : COMMAND_DONE;
+    return COMMAND_DONE;
 }
 
 static int backtest_run(const struct invocation *invocation) {

@@ -141,6 +141,10 @@ static bool confined_serve_frame(struct confined_parent *parent, struct channel_
         if (!interrupt_seen()) interrupt_catch();
         parent->is_catching = true;
         return frame->bytes == 0 && confined_answer_code(parent, COMMAND_DONE);
+    case CONFINED_MARKING:
+        if (frame->bytes != 2 || (uint8_t)frame->data[0] > MARKING_RED) return false;
+        output_mark((enum marking)frame->data[0], frame->data[1] != 0);
+        return true;
     case CONFINED_OUTPUT:
         if (job->output == NULL || parent->has_written) return false;
         int code = output_write(job->invocation, job->output, slice_of(frame->data, frame->bytes));

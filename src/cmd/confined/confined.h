@@ -7,6 +7,7 @@
 #include "cmd/command.h"
 #include "confine/channel.h"
 #include "confine/sandbox.h"
+#include "wire/terms.h"
 
 #define CONFINED_PATIENCE_VARIABLE "CREDIMUS_HANG_SECONDS"
 
@@ -31,6 +32,7 @@ enum confined_kind {
     CONFINED_PROGRESS,
     /* From the child again. */
     CONFINED_LAYOUTS, /* the whole of the file of layouts */
+    CONFINED_MARKING, /* output_mark's arguments, a byte each */
 };
 
 /* Parent and child fill it alike, from the command line. */
@@ -90,10 +92,11 @@ struct channel_frame confined_hear(void);
 /* Tells, and returns the answer's first byte. */
 uint8_t confined_ask(enum confined_kind kind, struct slice body);
 
-/* These do the same as interrupt_catch, interrupt_seen and output_write, in a child too. A child that waits for long
+/* These do the same as interrupt_catch, interrupt_seen, output_mark and output_write, in a child too. A child that waits for long
  * must keep asking whether it is interrupted, or it is taken to hang. */
 void confined_catch_interrupts(void);
 bool confined_is_interrupted(void);
+void confined_mark(enum marking marking, bool is_block_list);
 int confined_write(const struct invocation *invocation, const char *path, struct slice bytes);
 
 #endif

@@ -112,6 +112,14 @@ bool confined_is_interrupted(void) {
     return interrupt_seen();
 }
 
+void confined_mark(enum marking marking, bool is_block_list) {
+    const uint8_t body[] = {(uint8_t)marking, is_block_list};
+    if (confined_is_child())
+        confined_tell(CONFINED_MARKING, slice_of(NULL, 0), slice_of(body, sizeof body));
+    else
+        output_mark(marking, is_block_list);
+}
+
 int confined_write(const struct invocation *invocation, const char *path, struct slice bytes) {
     return confined_is_child() ? confined_ask(CONFINED_OUTPUT, bytes) : output_write(invocation, path, bytes);
 }

@@ -78,6 +78,7 @@ static _Noreturn void file_outlet_write(const struct file_outlet *file, int pipe
     outlets_each(outlets, file_outlet_add, &list);
     char *text = list_output_text(&list, file->site.topic, outlets_marking(outlets), file->path, &bytes);
     if (file_outlet_has(file->path, slice_of(text, bytes))) _exit(FILE_OUTLET_SAME);
+    output_mark(outlets_marking(outlets), true);
     _exit(output_write(file->site.invocation, file->path, slice_of(text, bytes)));
 }
 

@@ -13,35 +13,12 @@ bool layout_options_is_dry(const struct invocation *invocation) {
     return option_named(invocation, "dry-run") != NULL;
 }
 
-static bool layout_options_is_same(const char *path, const char *other) {
-    struct stat first, second;
-    return other != NULL && other != path &&
-           (strcmp(path, other) == 0 ||
-            (stat(path, &first) == 0 && stat(other, &second) == 0 && S_ISREG(first.st_mode) &&
-             first.st_dev == second.st_dev && first.st_ino == second.st_ino));
-}
-
-static bool layout_options_would_replace(const struct invocation *invocation, const char *path) {
-    const struct option_spec *specs = invocation->command->options;
-    for (uint32_t i = 0; i < invocation->arguments_count; i++)
-        if (layout_options_is_same(path, invocation->arguments[i])) return true;
-    for (uint32_t option = 0; specs[option].name != NULL; option++)
-        if (specs[option].value != NULL && strncmp(specs[option].value, "FILE", 4) == 0 &&
-            layout_options_is_same(path, invocation->values[option]))
-            return true;
-    return false;
-}
-
 int layout_options_begin(struct engine_run *run) {
     const char *pinned = option_named(run->invocation, "layout"),
                *saved = option_named(run->invocation, "save-layout");
     struct importer *importer = &run->importer;
     struct input input;
     struct blame blame = {0};
-    if (saved != NULL && layout_options_would_replace(run->invocation, saved))
-        return command_misuse(run->invocation, "%s is among the other files; give --save-layout another name", saved);
-    if (pinned != NULL && layout_options_is_same(pinned, option_named(run->invocation, "output")))
-        return command_misuse(run->invocation, "%s is among the files to read; give -o another name", pinned);
     importer->layouts = layouts_open();
     importer->layouts->lists_labels = saved != NULL || layout_options_is_dry(run->invocation);
     importer->layouts->wants_scores = true;

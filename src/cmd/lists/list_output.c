@@ -158,6 +158,7 @@ int list_output_write(struct list_output *output, struct slice topic, enum marki
     const char *path = list_output_value(output->invocation, "output");
     size_t bytes;
     char *text = list_output_text(&output->list, topic, marking, path, &bytes);
+    confined_mark(marking, true);
     int code = path != NULL ? confined_write(output->invocation, path, slice_of(text, bytes)) : COMMAND_DONE;
     /* main says why standard output failed. */
     if (path == NULL && (fwrite(text, 1, bytes, stdout) != bytes || fflush(stdout) != 0)) code = COMMAND_REFUSED;

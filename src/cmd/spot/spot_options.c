@@ -1,12 +1,12 @@
 #include "cmd/spot/spot_options.h"
 
-#include <libgen.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 
 #include "base/check.h"
 #include "cmd/import/guide_options.h"
 #include "cmd/import/layout_options.h"
+#include "cmd/terminal/named_files.h"
 #include "cmd/terminal/output.h"
 #include "text/scan.h"
 #include "wire/terms.h"
@@ -62,57 +62,24 @@ bool spot_only_draws(const struct invocation *invocation) {
            !option_given(invocation, SPOT_WEB);
 }
 
-static bool spot_is_same_node(const char *a, const char *b, mode_t type) {
-    struct stat first, second;
-    return stat(a, &first) == 0 && stat(b, &second) == 0 && (first.st_mode & S_IFMT) == type &&
-           first.st_dev == second.st_dev && first.st_ino == second.st_ino;
-}
-
-bool spot_is_same_file(const char *a, const char *b) {
-    char first[PATH_MAX], second[PATH_MAX];
-    if (a == NULL || b == NULL) return false;
-    if (strcmp(a, b) == 0 || spot_is_same_node(a, b, S_IFREG)) return true;
-    (void)snprintf(first, sizeof first, "%s", a);
-    (void)snprintf(second, sizeof second, "%s", b);
-    return strcmp(basename(first), basename(second)) == 0 &&
-           spot_is_same_node(dirname(first), dirname(second), S_IFDIR);
-}
-
 struct timespec spot_time_of(const char *path) {
     struct stat about;
     return path != NULL && stat(path, &about) == 0 ? about.st_mtim : (struct timespec){0};
-}
-
-static int spot_check_output(const struct invocation *invocation, const struct spot_paths *paths, int file) {
-    const char *path = paths->of[file];
-    bool is_read = false;
-    if (path != NULL && output_check_name(invocation, path) != COMMAND_DONE) return COMMAND_USAGE;
-    for (uint32_t i = 0; spot_reviewed_file(invocation, i) != NULL; i++)
-        is_read |= spot_is_same_file(path, spot_reviewed_file(invocation, i));
-    for (uint32_t i = 0; i < invocation->arguments_count; i++)
-        is_read |= spot_is_same_file(path, invocation->arguments[i]);
-    for (size_t i = 0; i < SPOT_INPUTS; i++)
-        is_read |= (file != SPOT_FILE_SAMPLE || spot_inputs[i] != SPOT_SAMPLE) &&
-                   spot_is_same_file(path, invocation->values[spot_inputs[i]]);
-    if (is_read)
-        return command_misuse(invocation, "%s is among the files to read; give %s another name", path,
-                              spot_option_of(file));
-    for (int before = 0; before < file; before++)
-        if (spot_is_same_file(path, paths->of[before]))
-            return command_misuse(invocation, "%s would be written twice; give %s another name", path,
-                                  spot_option_of(before));
-    return COMMAND_DONE;
 }
 
 static int spot_check_files(const struct invocation *invocation, const struct spot_paths *paths) {
     int code = COMMAND_DONE;
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
         for (uint32_t before = 0; before < i; before++)
-            if (spot_is_same_file(invocation->arguments[i], invocation->arguments[before]))
+            if (named_files_are_same(invocation->arguments[i], invocation->arguments[before]))
                 return command_misuse(invocation, "file %u is given twice, and would count as two members",
                                       before + 1);
-    for (int file = 0; file < SPOT_FILES && code == COMMAND_DONE; file++)
-        code = spot_check_output(invocation, paths, file);
+    for (int file = 0; file < SPOT_FILES && code == COMMAND_DONE; file++) {
+        const char *path = paths->of[file];
+        if (path != NULL) code = output_check_name(invocation, path);
+        if (path != NULL && code == COMMAND_DONE && file >= SPOT_FILE_SAMPLE)
+            code = named_files_check_derived(invocation, path, file == SPOT_FILE_SAMPLE ? "sample" : NULL);
+    }
     return code;
 }
 

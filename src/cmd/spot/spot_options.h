@@ -57,8 +57,6 @@ void spot_paths_find(const struct invocation *invocation, struct spot_paths *ret
 enum { SPOT_INPUTS = 6, SPOT_REVIEWED_MAX = 32 }; /* the sandbox has room for so many files, beside all members' */
 extern const uint32_t spot_inputs[SPOT_INPUTS];   /* the options that name a file to read */
 const char *spot_option_of(int file);
-/* Either may be NULL, or not exist yet. */
-bool spot_is_same_file(const char *a, const char *b);
 /* When a file was changed last; zeros if it is none. */
 struct timespec spot_time_of(const char *path);
 static inline bool spot_is_later(struct timespec a, struct timespec b) {

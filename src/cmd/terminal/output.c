@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cmd/terminal/named_files.h"
 #include "home/keys.h"
 #include "home/owner.h"
 #include "text/scan.h"
@@ -16,6 +17,8 @@
 static const int output_signals[OUTPUT_SIGNALS] = {SIGHUP, SIGINT, SIGTERM};
 static char output_unfinished[CONFIG_PATH_BYTES];
 static bool output_is_roots;
+static enum marking output_marking;
+static bool output_is_block_list;
 
 static void output_on_signal(int number) {
     if (output_is_roots) (void)setfsuid(0);
@@ -41,6 +44,16 @@ static int output_refuse(const struct output_file *output, const char *what) {
                           what, strerror(errno));
 }
 
+void output_mark(enum marking marking, bool is_block_list) {
+    if (marking > output_marking) output_marking = marking;
+    output_is_block_list = is_block_list;
+}
+
+static mode_t output_widest_mode(const struct output_file *output) {
+    if (output_marking > MARKING_GREEN) return S_IRWXU;
+    return output_is_block_list ? 0777 : named_files_widest_mode(output->invocation);
+}
+
 /* In a folder like /tmp, anybody could have put a file there to be given the next one. */
 static bool output_is_planted(const char *path, const struct stat *old) {
     char copy[CONFIG_PATH_BYTES];
@@ -51,7 +64,8 @@ static bool output_is_planted(const char *path, const struct stat *old) {
 
 /* Who could read the old file can read the new one, as far as this process can arrange that, and nobody else. */
 static bool output_inherit(const struct output_file *output, const struct stat *old) {
-    mode_t mode = old->st_mode & 0777;
+    mode_t mode =
+        old->st_mode & ((old->st_mode & S_IROTH) != 0 && !output_is_block_list ? output_widest_mode(output) : 0777);
     struct stat own;
     if (fstat(output->file, &own) != 0) return false;
     if (own.st_gid != old->st_gid && fchown(output->file, (uid_t)-1, old->st_gid) != 0)
@@ -85,7 +99,8 @@ static int output_open(struct output_file *output) {
     bool inherits =
         lstat(output->path, &link) == 0 && S_ISREG(link.st_mode) && !output_is_planted(output->path, &link);
     mode_t mode = inherits ? 0600 : exists ? (about.st_mode | 0600) & 0644 : 0644;
-    output->file = open(output->temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode);
+    output->file = open(output->temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW,
+                        mode & output_widest_mode(output));
     if (output->file < 0) return output_refuse(output, "cannot be created");
     output_catch_signals(output);
     if (inherits && !output_inherit(output, &link)) return output_refuse(output, "can't be written");

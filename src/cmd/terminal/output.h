@@ -8,9 +8,17 @@
 #include "base/bytes.h"
 #include "cmd/command.h"
 #include "home/config.h"
+#include "wire/terms.h"
+
+/* Says what this process's outputs hold. The strictest marking stays.
+ *
+ * An output is for its owner alone if its marking is stricter than green, and is otherwise no wider in mode than the command's inputs. A file
+ * that is replaced is narrowed like that only if everybody could read it. A green block list is for everybody, and no block list's file is
+ * narrowed, since a resolver or a firewall may be reading it. */
+void output_mark(enum marking marking, bool is_block_list);
 
 /* Writes to a temporary name first, so the file is always complete and a failure keeps the old one. It has the old one's
- * mode, owner and group, or else 0644 less the umask. Returns COMMAND_DONE, or prints the error and returns the exit status. */
+ * mode, owner and group, or else 0644 less the umask, but see output_mark. Returns COMMAND_DONE, or prints the error and returns the exit status. */
 int output_write(const struct invocation *invocation, const char *path, struct slice bytes);
 
 /* Refuses the name of a workbook, under which nobody would expect the text that all outputs are. Every write does this too. */

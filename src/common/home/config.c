@@ -242,8 +242,10 @@ static enum status retain_take(const struct config_source *source, const json_t 
 }
 
 const char *config_readers_name(enum config_readers readers) {
-    static const char *const names[CONFIG_READERS_COUNT] = {
-        [CONFIG_READERS_PEOPLE] = "people", [CONFIG_READERS_MACHINE] = "machine", [CONFIG_READERS_NOBODY] = "nobody"};
+    static const char *const names[CONFIG_READERS_COUNT] = {[CONFIG_READERS_OWNER] = "owner",
+                                                            [CONFIG_READERS_PEOPLE] = "people",
+                                                            [CONFIG_READERS_MACHINE] = "machine",
+                                                            [CONFIG_READERS_NOBODY] = "nobody"};
     return names[readers];
 }
 
@@ -257,7 +259,7 @@ static enum status readers_take(const struct config_source *source, const json_t
     }
     config_detail_set(
         ret_detail,
-        "%s, line %u: \"reads_without_token\" must be \"people\" (local users), \"machine\" (any local process) or \"nobody\"",
+        "%s, line %u: \"reads_without_token\" must be \"owner\" (root and the member's user), \"people\" (local users), \"machine\" (any local process) or \"nobody\"",
         source->path, source->line);
     return STATUS_BAD_VALUE;
 }

@@ -12,7 +12,7 @@
  *                   "rpc": "tcp://127.0.0.1:26657"},
  *      "public_lists": ["threats"],                             optional: topics that need no token
  *      "tls": {"certificate": "tls.crt", "key": "tls.key"},     optional: the API speaks TLS
- *      "reads_without_token": "people"}                         optional: people, machine, nobody
+ *      "reads_without_token": "owner"}                          optional: owner, people, machine, nobody
  *
  * On SIGHUP a member rereads everything and applies what needs no restart (config_keys).
  *
@@ -93,7 +93,13 @@ struct config_key_about {
 extern const struct config_key_about config_keys[CONFIG_KEYS];
 
 /* Must match the order in http/http.h. */
-enum config_readers { CONFIG_READERS_PEOPLE, CONFIG_READERS_MACHINE, CONFIG_READERS_NOBODY, CONFIG_READERS_COUNT };
+enum config_readers {
+    CONFIG_READERS_OWNER,
+    CONFIG_READERS_PEOPLE,
+    CONFIG_READERS_MACHINE,
+    CONFIG_READERS_NOBODY,
+    CONFIG_READERS_COUNT
+};
 /* As config.json has it, without quotes. */
 enum { CONFIG_RETAIN_TEXT_BYTES = 32 };
 void config_retain_text(struct retention retention, char ret_text[CONFIG_RETAIN_TEXT_BYTES]);

@@ -189,7 +189,8 @@ struct http_backend {
 
 /* Who may read without a token. Requests through a detectable proxy never may. */
 enum http_readers {
-    HTTP_READERS_PEOPLE,  /* local users, but not services, which may be proxies; services may read metrics */
+    HTTP_READERS_OWNER,   /* root and the member's own user; all of this machine may read metrics */
+    HTTP_READERS_PEOPLE,  /* also other local users, but not services, which may be proxies */
     HTTP_READERS_MACHINE, /* every process of this machine */
     HTTP_READERS_NOBODY,
 };

@@ -17,20 +17,20 @@
 static void users_then_people_root_and_the_own_one(void **state) {
     static const struct {
         uid_t user;
-        bool is_person;
+        enum origin_user kind;
     } rows[] = {
-        {0, true},      {33, false},    {999, false},   {1000, true},  {60000, true},   {61183, true},
-        {61184, false}, {65534, false}, {65535, false}, {65536, true}, {1000000, true},
+        {0, USER_OWNER},       {33, USER_SERVICE},   {999, USER_SERVICE},    {1000, USER_PERSON},
+        {60000, USER_PERSON},  {61183, USER_PERSON}, {61184, USER_SERVICE},  {65534, USER_SERVICE},
+        {65535, USER_SERVICE}, {65536, USER_PERSON}, {1000000, USER_PERSON},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
-        if (origin_user_is_person(rows[i].user, 998) != rows[i].is_person)
-            fail_msg("user %u", (unsigned)rows[i].user);
-    assert_true(origin_user_is_person(998, 998));
+        if (origin_user_of(rows[i].user, 998) != rows[i].kind) fail_msg("user %u", (unsigned)rows[i].user);
+    assert_int_equal(origin_user_of(998, 998), USER_OWNER);
 }
 
 /* A child that connects as another user. */
-static bool is_person_as(uid_t user) {
+static enum origin_user user_when_run_as(uid_t user) {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t bytes = sizeof address;
     int listener = socket(AF_INET, SOCK_STREAM, 0);
@@ -49,21 +49,21 @@ static bool is_person_as(uid_t user) {
     }
     int fd = accept(listener, NULL, NULL);
     assert_true(fd >= 0);
-    bool is_person = origin_is_person(fd);
+    const enum origin_user kind = origin_user_at(fd);
     assert_int_equal(close(fd), 0);
     assert_int_equal(close(listener), 0);
     int status;
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_int_equal(status, 0);
-    return is_person;
+    return kind;
 }
 
 static void connections_then_as_their_users(void **state) {
     (void)state;
-    assert_true(is_person_as(geteuid()));
+    assert_int_equal(user_when_run_as(geteuid()), USER_OWNER);
     if (geteuid() != 0) SKIP_BECAUSE("this takes root");
-    assert_true(is_person_as(1000));
-    assert_false(is_person_as(33));
+    assert_int_equal(user_when_run_as(1000), USER_PERSON);
+    assert_int_equal(user_when_run_as(33), USER_SERVICE);
 }
 
 int main(void) {

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "cmd/terminal/named_files.h"
 #include "conformal/lottery.h"
 #include "import/jury/known.h"
 #include "import/weigh/offline.h"
@@ -52,7 +53,7 @@ enum status spot_load_answers(struct spot_answers *answers) {
     TRY(status);
     answers->passed_over = answers->checked.passed_over;
     for (uint32_t i = 0; spot_reviewed_file(answers->session->run.invocation, i) != NULL; i++)
-        if (spot_is_same_file(place, spot_reviewed_file(answers->session->run.invocation, i)))
+        if (named_files_are_same(place, spot_reviewed_file(answers->session->run.invocation, i)))
             answers->passed_over = 0;
     if (answers->passed_over > 0 && !importer->is_json)
         importer_note(

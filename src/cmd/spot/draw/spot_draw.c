@@ -5,6 +5,7 @@
 #include "arrays/draw.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "cmd/terminal/named_files.h"
 #include "import/jury/known.h"
 #include "reader/evidence/base_rates.h"
 
@@ -156,7 +157,7 @@ enum status spot_load_exhibits(struct spot_sample *sample, const uint32_t *undec
                                        .hypotheses = sample->votes->predictions.hypotheses};
     if (request.place == NULL) return STATUS_OK;
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
-        request.holds_votes |= spot_is_same_file(request.place, invocation->arguments[i]);
+        request.holds_votes |= named_files_are_same(request.place, invocation->arguments[i]);
     if (undecided != NULL) return exhibits_check(&sample->session->run.importer, &request, &sample->exhibits);
     uint32_t *rows = spot_list_cases(sample, &request.count);
     request.rows = rows;

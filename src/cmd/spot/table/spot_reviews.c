@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "cmd/spot/table/spot_table.h"
+#include "cmd/terminal/named_files.h"
 #include "conformal/lottery.h"
 #include "import/jury/known.h"
 #include "text/scan.h"
@@ -25,7 +26,7 @@ static bool spot_is_models_work(const struct invocation *invocation, const char 
     const struct slice header = scan_line(&text);
     if (scan_has(header, "truth")) return false;
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
-        if (spot_is_same_file(invocation->arguments[i], place)) return true;
+        if (named_files_are_same(invocation->arguments[i], place)) return true;
     return scan_has(header, "outcome") && scan_has(header, "status");
 }
 

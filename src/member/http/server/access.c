@@ -22,15 +22,15 @@ static bool access_names_this_machine(const struct request *request) {
 }
 
 /* Looked up once per connection, since the peer process doesn't change. */
-static bool access_is_person(const struct request *request) {
+static enum origin_user access_user(const struct request *request) {
     struct guard_link *link = request->link;
-    if (link == NULL) return false;
-    if (link->person == 0) link->person = origin_is_person(link->fd) ? 'y' : 'n';
-    return link->person == 'y';
+    if (link == NULL) return USER_SERVICE;
+    if (link->user == 0) link->user = (uint8_t)origin_user_at(link->fd);
+    return link->user;
 }
 
 bool access_may_be_proxied(const struct request *request) {
-    return request->is_proxied || (access_is_local(request) && !access_is_person(request));
+    return request->is_proxied || (access_is_local(request) && access_user(request) == USER_SERVICE);
 }
 
 static enum status access_check_stranger(const struct request *request, struct refusal *ret_refusal) {
@@ -45,7 +45,14 @@ static enum status access_check_stranger(const struct request *request, struct r
     if (!access_names_this_machine(request))
         return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
                            "send a token, or address this member as localhost or by its IP address");
-    if (readers == HTTP_READERS_MACHINE || request->route->is_probe || access_is_person(request)) return STATUS_OK;
+    if (readers == HTTP_READERS_MACHINE || request->route->is_probe || access_user(request) == USER_OWNER)
+        return STATUS_OK;
+    if (access_user(request) != USER_SERVICE)
+        return readers == HTTP_READERS_PEOPLE
+                   ? STATUS_OK
+                   : refusal_say(
+                         ret_refusal, STATUS_UNAUTHORIZED,
+                         "only root and the member's own user read without a token; send one, or set \"reads_without_token\" to \"people\"");
     return refusal_say(ret_refusal, STATUS_UNAUTHORIZED,
                        "system services need a token to read, because they could be proxies; "
                        "send one, or set \"reads_without_token\" to \"machine\"");

@@ -30,7 +30,7 @@ struct guard_link {
     uint64_t since_ms;
     int fd;
     struct handshake *handshake; /* NULL without TLS */
-    char person;                 /* whether the peer process is a person's: 'y', 'n', or 0 if not checked yet */
+    uint8_t user;                /* the peer process's enum origin_user, or 0 if not checked yet */
 };
 
 /* Ascending by since_ms. */

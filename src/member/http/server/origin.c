@@ -40,9 +40,9 @@ bool origin_is_proxied(struct MHD_Connection *connection, const char *version) {
 /* System users are below FIRST_PERSON, or between systemd's dynamic users and nobody (systemd.io/UIDS-GIDS). */
 enum { FIRST_PERSON = 1000, FIRST_DYNAMIC = 61184, LAST_DYNAMIC = 65535 };
 
-bool origin_user_is_person(uid_t user, uid_t own) {
-    if (user == 0 || user == own) return true;
-    return user >= FIRST_PERSON && (user < FIRST_DYNAMIC || user > LAST_DYNAMIC);
+enum origin_user origin_user_of(uid_t user, uid_t own) {
+    if (user == 0 || user == own) return USER_OWNER;
+    return user >= FIRST_PERSON && (user < FIRST_DYNAMIC || user > LAST_DYNAMIC) ? USER_PERSON : USER_SERVICE;
 }
 
 struct origin_question {
@@ -101,12 +101,13 @@ static bool ask_kernel(const struct origin_question *question, uid_t *ret_user) 
     struct inet_diag_msg message;
     memcpy(&message, answer.bytes + NLMSG_HDRLEN, sizeof message);
     *ret_user = message.idiag_uid;
-    return true;
+    /* A socket that its process has closed has no inode, and shows root as its user. */
+    return message.idiag_inode != 0;
 }
 
-bool origin_is_person(int fd) {
+enum origin_user origin_user_at(int fd) {
     struct origin_question question = {0};
     uid_t user;
-    if (!origin_put_question(fd, &question) || !ask_kernel(&question, &user)) return true;
-    return origin_user_is_person(user, owner_user());
+    if (!origin_put_question(fd, &question) || !ask_kernel(&question, &user)) return USER_UNKNOWN;
+    return origin_user_of(user, owner_user());
 }
