@@ -87,6 +87,7 @@ class Member:
         unit: str | None = None,
         decimals: int | None = None,
         subject: str | None = None,
+        owned: bool = False,
         standing: bool = False,
         lifetime: Duration | None = None,
         prior: Iterable[Amount] | None = None,
@@ -119,7 +120,9 @@ class Member:
             tolerance: How much more or less still counts as the same number.
             unit: The number's unit.
             decimals: The number's decimal places. Default: as many as `tolerance` has.
-            subject: A domain, address, hash or other name, in any spelling; all who ask about it share one question.
+            subject: A domain, address, hash or other name, in any spelling. All who ask the same about it share one
+                question, which has no owner unless it is a canary, a number or in an older mode.
+            owned: With `subject`: its first asker can close it, and asking after its end starts a new round.
             standing: Keep the question open, so that its verdict follows the evidence.
             lifetime: How long evidence on a standing question counts. Default: for ever.
             prior: The probability of each hypothesis before any evidence.
@@ -145,6 +148,7 @@ class Member:
             "unit": unit,
             "decimals": places(tolerance) if decimals is None and tolerance is not None else decimals,
             "subject": subject,
+            "owned": owned or None,
             "standing": standing or None,
             "prior": _prior(prior, lambda: names or ()),
             "cap": nats(cap) if tolerance is None else exact(cap),
@@ -157,7 +161,7 @@ class Member:
             "canary": _label(canary),
         } | {name: exact(seconds(duration)) for name, duration in durations.items() if duration is not None}
         asked = decode(self._connection.fetch("/v1/questions", {"ack": ack}, given(fields)), Asked)
-        if one_in is not None and asked.warning:
+        if (one_in is not None or subject is not None) and asked.warning:
             warnings.warn(asked.warning, stacklevel=2)
         return asked.question
 

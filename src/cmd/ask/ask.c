@@ -31,6 +31,7 @@ enum {
     OPTION_CANARY,
     OPTION_FAMILY,
     OPTION_ABOUT,
+    OPTION_OWNED,
     OPTION_STANDING,
     OPTION_LIFETIME,
     OPTION_TOLERANCE,
@@ -67,13 +68,14 @@ static const struct option_spec options[] = {
      "decide only when every member has reported, or with a quorum at the deadline, which then defaults to 1h", 0},
     {"window", "TIME", "with the same evidence: how long an observation stays open (default 1h)", 0},
     {"deadline", "TIME",
-     "close the question after this long, decided or not, like 2h (default: never; with --one-in, 1d)", 0},
+     "close the question after this long, decided or not, like 2h (default: never; without an owner, 1d)", 0},
     {"canary", "HYPOTHESIS", "test the members: the answer you know to be true, kept secret until `credimus reveal`",
      0},
     {"family", "NAME",
      "with the same evidence: add it to a set of similar questions, from which each member's skill is learnt", 0},
     {"about", "THING",
-     "its subject, such as a domain, address or file hash; everyone asking about it shares one question", 0},
+     "its subject, such as a domain, address or file hash; all who ask the same about it share one question", 0},
+    {"owned", NULL, "with --about: its first asker can close it, and asking after its end starts a new round", 0},
     {"standing", NULL,
      "with --evidence or --tolerance: keep the question open, so that its verdict follows the evidence", 0},
     {"lifetime", "TIME", "with --standing: how long evidence counts, like 30d, 12h, 90m (default: forever)", 0},
@@ -130,6 +132,7 @@ static json_t *question_of(const struct invocation *invocation) {
     evidence_set_duration(question, "deadline", option_text(invocation, OPTION_DEADLINE, NULL));
     evidence_set_duration(question, "lifetime", option_text(invocation, OPTION_LIFETIME, NULL));
     if (option_given(invocation, OPTION_STANDING)) MUST(json_object_set_new(question, "standing", json_true()));
+    if (option_given(invocation, OPTION_OWNED)) MUST(json_object_set_new(question, "owned", json_true()));
     if (option_given(invocation, OPTION_WAIT_FOR_ALL))
         MUST(json_object_set_new(question, "wait_for_all", json_true()));
     set_decimals(invocation, question);
@@ -280,7 +283,7 @@ const struct command command_ask = {
         "If honest members report true likelihoods, which nobody has tested, at most 1 question in 99 gets a wrong verdict, whatever liars below a third say. "
         "A topic of questions earns its bound from answers instead: see `credimus backtest`.\n"
         "The id depends only on the question's content, so asking twice changes nothing. "
-        "But with --about and without --one-in, the first asker words the question and can close it, and asking after its end starts a new round.\n"
+        "With --about or --one-in, no member owns the question, so none can close it.\n"
         "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, and it counts once. "
         "With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"
         "With --tolerance, members report a --value, and liars can't move the group's number far.\n"

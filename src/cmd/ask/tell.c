@@ -1,5 +1,6 @@
 /* credimus tell: one piece of evidence, as a log-likelihood ratio, log-likelihoods, or a probability. */
 #include <stdio.h>
+#include <strings.h>
 #include <time.h>
 
 #include "base/check.h"
@@ -33,8 +34,7 @@ static const struct option_spec options[] = {
      "a name for what you observed; each counts once (default with --value: \"answer\", or the current minute)", 0},
     {"llr", "NATS", "for two hypotheses: the log-likelihood ratio; positive favours the first", 0},
     {"loglik", "X,Y,...",
-     "log-likelihoods in nats, one per hypothesis; only differences count. In a topic of questions: NAME=X,NAME=Y,...",
-     0},
+     "log-likelihoods in nats, one per hypothesis; only differences count. By name: NAME=X,NAME=Y,...", 0},
     {"probability", "P", "for two hypotheses: the probability of the first, starting from even odds; not 0 or 1", 0},
     {"value", "NUMBER", "your answer to a question that asks for a number", 0},
     {"unit", "UNIT", "the value's unit; refused if the question uses another", 0},
@@ -108,6 +108,52 @@ static int name_reading(struct client *client, json_t *tell) {
     return COMMAND_DONE;
 }
 
+static bool tell_is_own_question(struct client *client, const json_t *belief) {
+    json_t *status = client_peek(client, "/v1/status");
+    const bool is_own = json_equal(json_object_get(status, "name"), json_object_get(belief, "asker"));
+    json_decref(status);
+    return is_own;
+}
+
+static int tell_order_named(const struct invocation *invocation, const json_t *hypotheses, json_t *tell) {
+    const json_t *named = json_object_get(tell, "loglik");
+    json_t *ordered = json_array();
+    for (size_t i = 0; i < json_array_size(hypotheses); i++)
+        (void)json_array_append(ordered, json_object_get(named, json_string_value(json_array_get(hypotheses, i))));
+    const bool fits = json_array_size(ordered) == json_array_size(hypotheses) &&
+                      json_array_size(ordered) == json_object_size(named);
+    MUST(json_object_set_new(tell, "loglik", ordered));
+    return fits
+               ? COMMAND_DONE
+               : command_refuse(
+                     invocation, status_name(STATUS_WRONG_HYPOTHESES),
+                     "--loglik must name each of the question's hypotheses and no other; `credimus show` lists them");
+}
+
+/* The asker has chosen the order of the hypotheses. An id pins that order, but a title or a subject does not. */
+static int tell_settle_order(const struct invocation *invocation, struct client *client, json_t *tell) {
+    const char *id = reply_text(tell, "question", NULL), *given = invocation->arguments[1];
+    char path[64];
+    struct reply reply;
+    if (id == NULL || option_given(invocation, OPTION_VALUE) ||
+        (!tell_is_by_name(invocation) && strncasecmp(id, given, strlen(given)) == 0))
+        return COMMAND_DONE;
+    (void)snprintf(path, sizeof path, "/v1/questions/%s?read=local", id);
+    int code = client_get(client, path, &reply);
+    if (code != COMMAND_DONE) return code;
+    const json_t *hypotheses = json_object_get(reply.json, "hypotheses");
+    if (tell_is_by_name(invocation))
+        code = tell_order_named(invocation, hypotheses, tell);
+    else if (json_is_string(json_array_get(hypotheses, 0)) && reply_text(reply.json, "topic", NULL) == NULL &&
+             !tell_is_own_question(client, reply.json))
+        code = command_refuse(
+            invocation, status_name(STATUS_WRONG_HYPOTHESES),
+            "another member has chosen the order of these hypotheses, with \"%s\" first; name them, as in --loglik NAME=X,NAME=Y, or give the id %s",
+            screen_name(json_string_value(json_array_get(hypotheses, 0))), id);
+    reply_free(&reply);
+    return code;
+}
+
 /* Any text can be a subject, but in the list of threats it is most likely a slip. */
 static void tell_warn_of_text(const struct invocation *invocation) {
     struct subject subject;
@@ -127,6 +173,7 @@ static int tell_post(const struct invocation *invocation, json_t *tell, const ch
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/evidence?ack=%s", ack);
     code = name_reading(client, tell);
+    if (code == COMMAND_DONE) code = tell_settle_order(invocation, client, tell);
     if (code == COMMAND_DONE) code = evidence_post(client, path, tell, &reply);
     if (code == COMMAND_DONE) {
         code = evidence_print_accepted(invocation, &reply, ack);
@@ -149,8 +196,6 @@ static int tell_check_options(const struct invocation *invocation, uint64_t *ret
             invocation, status_name(STATUS_NOT_A_NUMBER),
             "--probability takes one number, like 0.9; with more hypotheses, give the logarithm of each likelihood to --loglik. "
             "A model's scores are no likelihoods: for those, see --one-in in `man credimus-topic`");
-    if (tell_is_by_name(invocation) && !option_given(invocation, OPTION_TOPIC))
-        return command_misuse(invocation, "--loglik with names needs a topic of questions as --topic");
     if (!option_given(invocation, OPTION_OBSERVATION) && !option_given(invocation, OPTION_VALUE) &&
         strcmp(option_text(invocation, OPTION_TOPIC, TOPIC_THREATS), TOPIC_THREATS) == 0)
         return command_misuse(invocation, "missing option: --observation, a name for what you observed");

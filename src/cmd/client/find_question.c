@@ -13,6 +13,8 @@
 enum question_match { FIT_NONE, FIT_PART, FIT_ID, FIT_SUBJECT, FIT_TITLE, FITS };
 
 enum { NAMED_MAX = 5, LINE_BYTES = 224, LIMIT = 1000 };
+/* A shorter text, such as a case's number, could be the start of some id by chance. */
+enum { ID_DIGITS_MIN = 8 };
 
 struct question_search {
     const char *text;
@@ -115,7 +117,8 @@ static void question_search_prefer_verdict(struct question_search *search) {
 
 static void question_search_consider(struct question_search *search, const json_t *belief) {
     enum question_match fit = question_fit_words(search, belief);
-    if (fit < FIT_ID && strncasecmp(reply_text(belief, "question", ""), search->text, strlen(search->text)) == 0)
+    if (fit < FIT_ID && (search->may_guess || strlen(search->text) >= ID_DIGITS_MIN) &&
+        strncasecmp(reply_text(belief, "question", ""), search->text, strlen(search->text)) == 0)
         fit = FIT_ID;
     question_search_count(search, fit, belief);
     if (fit == FIT_SUBJECT) question_search_note_round(search, belief);
@@ -169,9 +172,15 @@ static int refuse_several(const struct invocation *invocation, const struct ques
         size_t bytes = strlen(list);
         (void)snprintf(list + bytes, sizeof list - bytes, "%s%s", i > 0 ? "; " : "", search->named[fit][i]);
     }
-    return command_refuse(
-        invocation, status_name(STATUS_CONFLICT), "\"%.80s\" matches %llu questions; pick one by its id: %s%s",
-        search->text, (unsigned long long)search->counts[fit], list, search->counts[fit] > NAMED_MAX ? "; ..." : "");
+    const char *rest = search->counts[fit] > NAMED_MAX ? "; ..." : "";
+    if (fit == FIT_PART && !search->may_guess)
+        return command_refuse(
+            invocation, status_name(STATUS_UNKNOWN_QUESTION),
+            "\"%.80s\" is only part of a title; give a whole title, a subject or an id, as of: %s%s", search->text,
+            list, rest);
+    return command_refuse(invocation, status_name(STATUS_CONFLICT),
+                          "\"%.80s\" matches %llu questions; pick one by its id: %s%s", search->text,
+                          (unsigned long long)search->counts[fit], list, rest);
 }
 
 int find_question(const struct invocation *invocation, const char *text, char ret_question[QUESTION_TEXT_BYTES]) {
@@ -193,7 +202,8 @@ int find_question(const struct invocation *invocation, const char *text, char re
     bool has_subject = search.counts[FIT_SUBJECT] > search.counts[FIT_TITLE];
     for (enum question_match fit = has_subject ? FIT_SUBJECT : FIT_ID; fit > FIT_NONE; fit--) {
         if (search.counts[fit] == 0) continue;
-        if (search.counts[fit] > 1) return refuse_several(invocation, &search, fit);
+        if (search.counts[fit] > 1 || (fit == FIT_PART && !search.may_guess))
+            return refuse_several(invocation, &search, fit);
         memcpy(ret_question, search.found[fit], QUESTION_TEXT_BYTES);
         return COMMAND_DONE;
     }

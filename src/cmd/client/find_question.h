@@ -1,4 +1,4 @@
-/* Finds a question by its subject, the start of its id, its title, or part of its title. */
+/* Finds a question by its subject, the start of its id, or its title. Only `show` and `why` take part of a title. */
 #ifndef CMD_FIND_QUESTION_H
 #define CMD_FIND_QUESTION_H
 

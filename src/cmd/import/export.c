@@ -384,6 +384,8 @@ static const char *export_indicator(struct export *export, const json_t *belief)
     if (verdict.certificate_sha256 == NULL) return "it has no certificate yet";
     enum indicator_objection objection = indicator_judge(&verdict, &chosen);
     if (objection != INDICATOR_FITS) return objections[objection];
+    if (reply_text(belief, "topic", NULL) == NULL && export->invocation->arguments_count == 1)
+        return "one member has chosen its words and terms (name it to include it)";
     char *rest = chosen.pattern == NULL && chosen.hypothesis == NULL
                      ? export_cut_pattern(export, belief, verdict.subject)
                      : NULL;
@@ -659,7 +661,7 @@ const struct command command_export = {
     .more =
         "A block list is taken on this member's word; `credimus verify` writes one from a certificate. "
         "The other formats have all questions unless you name some. "
-        "In STIX, a question becomes an indicator if it is certified, decided as a threat, and about a domain, address, URL, file hash or pattern. "
+        "In STIX, a topic's subject or a question that you name becomes an indicator if it is certified, decided as a threat, and about a domain, address, URL, file hash or pattern. "
         "Its confidence is the probability, and it carries the SHA-256 of its certificate.",
     .options = options,
     .arguments_min = 1,

@@ -21,6 +21,7 @@ struct ask_form {
     struct slice tolerance;
     bool is_standing;
     bool is_independent;
+    bool is_owned;
 };
 
 static struct item_ask *ask_form_item(void *form) { return ((struct ask_form *)form)->ask; }
@@ -110,6 +111,10 @@ static enum status ask_form_take_independent(struct json *json, void *form) {
     return json_take_bool(json, &((struct ask_form *)form)->is_independent);
 }
 
+static enum status ask_form_take_owned(struct json *json, void *form) {
+    return json_take_bool(json, &((struct ask_form *)form)->is_owned);
+}
+
 static enum status ask_form_take_wait_for_all(struct json *json, void *form) {
     return json_take_bool(json, &ask_form_item(form)->waits_for_all);
 }
@@ -131,7 +136,6 @@ static enum status ask_form_take_one_in(struct json *json, void *form) {
     enum status status = number_take(json, 0, ONE_IN_MIN, ONE_IN_MAX, &one_in);
     if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
     ask_form_item(form)->decide_at = upper_bound_logarithm_of((uint32_t)one_in);
-    ask_form_item(form)->is_ownerless = true;
     return STATUS_OK;
 }
 
@@ -214,6 +218,7 @@ enum {
     TOLERANCE,
     COMPAT,
     ONE_IN,
+    OWNED,
     ASK_FIELDS
 };
 
@@ -242,6 +247,7 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [DECIMALS] = {"decimals", take_decimals, false, "expected a whole number from 0 to 15"},
     [TOLERANCE] = {"tolerance", take_tolerance, false, NULL},
     [ONE_IN] = {"one_in", ask_form_take_one_in, false, "expected a whole number from 2 to 1000000"},
+    [OWNED] = {"owned", ask_form_take_owned, false, "expected true or false"},
     [COMPAT] = {"compat", ask_form_take_compat, false, "expected \"" COMPAT_FIRST "\""},
 };
 
@@ -399,8 +405,17 @@ static enum status ask_form_settle_trimmed(const struct draft *draft, const stru
         RULES_TRIMMED, RULES_TRIMMED);
 }
 
-static enum status ask_form_settle_ownerless(struct draft *draft, uint64_t present, struct refusal *ret_refusal) {
-    struct item_ask *ask = &draft->item.ask;
+/* Whoever owned a shared question could close it when it goes against them, and so wipe the others' reports. */
+static bool ask_form_is_shared(const struct draft *draft, const struct ask_form *form, uint64_t present) {
+    return ask_form_has_field(present, SUBJECT) && mode_is_trimmed(form->ask->mode) && !form->is_owned &&
+           !ask_form_has_field(present, CANARY) && draft->rules >= RULES_OWNERLESS;
+}
+
+static enum status ask_form_settle_one_in(const struct draft *draft, const struct ask_form *form, uint64_t present,
+                                          struct refusal *ret_refusal) {
+    const struct item_ask *ask = form->ask;
+    if (form->is_owned)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "owned: with one_in, a question has no owner");
     if (!mode_is_trimmed(ask->mode))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "one_in: a %s has no bound on wrong verdicts",
                            question_mode_name(ask->mode));
@@ -409,7 +424,6 @@ static enum status ask_form_settle_ownerless(struct draft *draft, uint64_t prese
     if (ask_form_has_field(present, CANARY))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "canary: with one_in, a question has no owner who could reveal it");
-    if (!ask_form_has_field(present, DEADLINE)) ask->deadline_us = ASK_OWNERLESS_DEADLINE_US;
     if (draft->rules >= RULES_OWNERLESS) return STATUS_OK;
     return refusal_say(ret_refusal, STATUS_OLDER_RULES,
                        "one_in: the group has to move to rules %d first (credimus member propose DIR rules %d)",
@@ -443,7 +457,9 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
     *ask = (struct item_ask){.decide_at = QUESTION_DECIDE_AT_DEFAULT, .window_us = QUESTION_WINDOW_DEFAULT_US};
     TRY(json_take_object(json, ask_fields, ASK_FIELDS, &form, &present, ret_refusal));
     TRY(ask_form_settle_mode(&form, present, ret_refusal));
-    if (ask->is_ownerless) TRY(ask_form_settle_ownerless(draft, present, ret_refusal));
+    if (ask_form_has_field(present, ONE_IN)) TRY(ask_form_settle_one_in(draft, &form, present, ret_refusal));
+    ask->is_ownerless = ask_form_has_field(present, ONE_IN) || ask_form_is_shared(draft, &form, present);
+    if (ask->is_ownerless && !ask_form_has_field(present, DEADLINE)) ask->deadline_us = ASK_OWNERLESS_DEADLINE_US;
     TRY(check_kind(ask->about.is_number, present, ret_refusal));
     if (ask->about.is_number)
         TRY(settle_number(&form, ret_refusal));

@@ -37,6 +37,8 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
          "the family belongs to the member that asked its first question: choose another name"},
         {ITEM_ASK, STATUS_CONFLICT,
          "canary: with the terms of an import this is a topic's subject, which can't be one"},
+        {ITEM_ASK, STATUS_QUESTION_EXISTS,
+         "title: a question with this subject and these terms is open under another title; take that title if it means the same, or else other terms"},
         {ITEM_ASK, STATUS_QUESTION_CLOSED, "this question has ended, and this member no longer keeps its verdict"},
         {ITEM_ASK, STATUS_UNAVAILABLE, "the member is rebuilding its index; try again in a moment"},
         {ITEM_ASK, STATUS_FAMILY_CLOSED, "the family is already closed: choose another name"},
@@ -258,6 +260,8 @@ static enum status submit_ask(struct request *request, struct draft *draft) {
         (void)refusal_say(&s->ignored, STATUS_CONFLICT,
                           "these are the terms of an import, so this is a subject of the topic \"" TOPIC_THREATS
                           "\": it has the topic's terms, and no title or asker");
+    } else if (joining_has_other_title(request, ask)) {
+        return STATUS_QUESTION_EXISTS;
     }
     if (s->ignored.status == STATUS_OK)
         (void)terms_warning_of_ask(ask, draft->rules, machine_heads(http_machine(request->http)), &s->ignored);

@@ -30,9 +30,10 @@ static struct indicator_verdict edition_describe(const struct record_belief *bel
 }
 
 bool edition_is_threat(const struct record_belief *belief, struct filter *filter) {
-    if (belief->status != QUESTION_DECIDED || record_belief_is_round(belief)) return false;
+    if (belief->status != QUESTION_DECIDED || belief->topic.bytes == 0 || record_belief_is_round(belief))
+        return false;
     struct indicator_verdict verdict = edition_describe(belief);
-    if (belief->topic.bytes > 0) verdict.filter = filter;
+    verdict.filter = filter;
     return indicator_judge(&verdict, &edition_options) == INDICATOR_FITS;
 }
 

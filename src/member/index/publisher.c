@@ -116,12 +116,13 @@ static bool publisher_is_forgotten(struct index *index, const struct question_id
     return question.belief.topic.bytes > 0 && question.belief.verdict_height == 0;
 }
 
-/* An earlier release had no filter, and the Public Suffix List grows. */
+/* Earlier releases published asked questions and had no filter, and the Public Suffix List grows. */
 static bool publisher_is_left_out(struct index *index, const char *question) {
     struct index_question found;
     struct question_id id;
     return form_read_question(slice_of_text(question), &id) == STATUS_OK && index_look(index, &id, &found) &&
-           edition_is_threat(&found.belief, NULL) && !edition_is_threat(&found.belief, &index->filter);
+           (found.belief.topic.bytes == 0 ||
+            (edition_is_threat(&found.belief, NULL) && !edition_is_threat(&found.belief, &index->filter)));
 }
 
 /* An indicator that an earlier release published without an end is in no danger of expiring, so it gets one only as the

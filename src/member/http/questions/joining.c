@@ -296,15 +296,17 @@ static void joining_warn_of_twin(const struct record_belief *twin, bool has_same
     text_free(&order);
 }
 
+bool joining_has_other_title(const struct request *request, const struct item_ask *ask) {
+    struct record_belief belief;
+    return request->submission.existed && ask->about.subject.bytes > 0 &&
+           joining_read(request, &request->submission.question, &belief) && !slice_equal(belief.title, ask->title);
+}
+
 void joining_warn(struct request *request, const struct item_ask *ask) {
     struct submission *s = &request->submission;
     struct record_belief belief;
     if (ask->about.subject.bytes == 0) return;
-    if (s->existed && joining_read(request, &s->question, &belief) && !slice_equal(belief.title, ask->title)) {
-        (void)refusal_say(&s->ignored, STATUS_CONFLICT,
-                          "this joins a question under another title, which its certificate will show: \"%.*s\"",
-                          (int)belief.title.bytes, belief.title.data);
-    } else if (joining_find_twin(request, ask, &belief)) {
+    if (joining_find_twin(request, ask, &belief)) {
         joining_warn_of_twin(&belief, joining_is_twin(http_machine(request->http), ask, &belief), &s->ignored);
     } else if (!s->existed && ask->round > 0) {
         char text[2 * QUESTION_ID_BYTES + 1];

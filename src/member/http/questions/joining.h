@@ -11,7 +11,9 @@
 enum status joining_find(struct request *request, struct draft *draft) MUST_USE;
 /* Whether the submission's question is in the state by now. If so, it counts as executed. */
 bool joining_is_executed(struct request *request);
-/* After joining_find: warns of another title, a new round, or an open twin with another order of hypotheses or other terms. */
+/* After joining_find. The id of a shared question with an owner does not cover its title, which may say the opposite. */
+bool joining_has_other_title(const struct request *request, const struct item_ask *ask);
+/* After joining_find: warns of a new round, or an open twin with another order of hypotheses or other terms. */
 void joining_warn(struct request *request, const struct item_ask *ask);
 /* Adds "status" and "outcome" to an object if the submission's question has no owner, and has ended. */
 void joining_put_verdict(struct text *text, const struct request *request);
