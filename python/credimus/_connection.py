@@ -3,6 +3,7 @@
 import copy
 import hashlib
 import io
+import ipaddress
 import json
 import math
 import os
@@ -48,8 +49,10 @@ def decode(data: bytes, kind: type[Answer]) -> Answer:
 
 def locate(
     where: FilePath | None, token: str | None, token_file: FilePath | None
-) -> tuple[str, str | None, Path | None]:
-    """The member's URL, the token for it and the file of its certificate, found as the command line finds them."""
+) -> tuple[str, str | None, Path | None, bool]:
+    """The member's URL, the token for it and the file of its certificate, found as the command line finds them.
+
+    The last value says whether the token may go over plain HTTP only to a loopback address."""
     place = os.fspath(where or os.environ.get("CREDIMUS_MEMBER", ""))
     if not place:
         raise ValueError("name a member's directory or URL, or set CREDIMUS_MEMBER")
@@ -63,7 +66,8 @@ def locate(
         token = Path(file).read_text(encoding="utf-8-sig", errors="replace")
     if token is not None and not re.fullmatch(r"[0-9a-fA-F]{64}", token := token.strip()):
         raise ValueError("a token is 64 hex digits; pass the name of a token's file as token_file")
-    return url, token, served
+    allowed = (named.rstrip("/") for named in os.environ.get("CREDIMUS_ALLOW_HTTP", "").split())
+    return url, token, served, token is not None and place.startswith("http://") and url not in allowed
 
 
 def _configured(directory: Path) -> tuple[str, Path | None]:
@@ -77,18 +81,35 @@ def _configured(directory: Path) -> tuple[str, Path | None]:
         raise ValueError(f"{directory} is neither an http(s) URL nor a directory with a member's config.json") from why
 
 
+class _LoopbackConnection(urllib3.connection.HTTPConnection):
+    """Sends nothing unless the host's name has led to a loopback address."""
+
+    def connect(self) -> None:
+        super().connect()
+        peer = ipaddress.ip_address(self.sock.getpeername()[0])
+        if not (getattr(peer, "ipv4_mapped", None) or peer).is_loopback:
+            self.close()
+            raise ValueError("the token would cross the network in the clear; use https://, or put the URL in CREDIMUS_ALLOW_HTTP")
+
+
+class _LoopbackPool(urllib3.HTTPConnectionPool):
+    ConnectionCls = _LoopbackConnection
+
+
 class Connection:
     """A pool of connections to one member, safe to share between threads.
 
     With `served`, the member must present the very certificate that it has announced in that file."""
 
     def __init__(
-        self, url: str, token: str | None, served: Path | None, ca_file: FilePath | None, timeout: float
+        self, url: str, token: str | None, served: Path | None, needs_loopback: bool, ca_file: FilePath | None, timeout: float
     ) -> None:
         ca_file = ca_file or os.environ.get("CREDIMUS_CA_FILE") or None
         self.url = url
         self.timeout = timeout
         self.pool = urllib3.PoolManager(maxsize=8, ca_certs=ca_file and os.fspath(ca_file))
+        if needs_loopback:
+            self.pool.pool_classes_by_scheme = {"http": _LoopbackPool}
         self._served = served
         self._pinned = ""
         self._end = math.inf

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "client/cleartext.h"
 #include "cmd/client/settings_line.h"
 #include "cmd/setup/own_member.h"
 #include "home/keys.h"
@@ -161,6 +162,7 @@ static const char *local_find(struct invocation *invocation, char ret_error[OPTI
     if (machine->is_host && invocation->command->works_on_host) {
         if (invocation->token == NULL) invocation->token = machine->host.token;
         if (invocation->ca == NULL) invocation->ca = machine->host.ca;
+        cleartext_allow(machine->host.url);
         return machine->host.url;
     }
     local_name_lack(ret_error);

@@ -5,12 +5,14 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "client/cleartext.h"
 #include "cmd/follow/allow_watch.h"
 #include "cmd/follow/outlet_kinds.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/verify/trusting.h"
 #include "follow/vitals.h"
+#include "home/keys.h"
 #include "home/log.h"
 
 enum {
@@ -308,11 +310,36 @@ static int follow_give_up_rights(const struct invocation *invocation) {
     return COMMAND_DONE;
 }
 
+/* A state directory with a list and without this file is from a release that sent tokens anywhere. Its follower must go on unattended, so
+ * the sources that it has now stay allowed. */
+static void follow_allow_stored_sources(const struct list_follower *follower) {
+    const char *directory = follower->journal.directory;
+    char path[CONFIG_PATH_BYTES], urls[TURNS_SOURCES_MAX * CONFIG_PATH_BYTES] = "";
+    struct writer writer = writer_of(urls, sizeof urls - 1);
+    struct config_detail detail;
+    size_t bytes;
+    const bool has_list =
+        config_path(directory, JOURNAL_LIST_FILE, path, sizeof path) == STATUS_OK && access(path, F_OK) == 0;
+    if (config_path(directory, JOURNAL_CLEARTEXT_FILE, path, sizeof path) != STATUS_OK) return;
+    if (file_read(path, false, urls, sizeof urls - 1, &bytes, &detail) != STATUS_OK) {
+        for (uint32_t i = 0; has_list && i < follower->settings.targets_count; i++) {
+            const struct fetcher_target *target = &follower->settings.targets[i];
+            if (target->token == NULL || own_feed_is_safe(target->url)) continue;
+            writer_put_text(&writer, target->url);
+            writer_put_text(&writer, "\n");
+        }
+        if (file_replace(path, 0600, writer_slice(&writer), &detail) != STATUS_OK)
+            node_log(LOG_WARNING, "%s", detail.text);
+    }
+    cleartext_allow(urls);
+}
+
 static int follow_open_all(struct follow_case *run) {
     struct config_detail detail;
     enum status status =
         journal_open(&run->follower.journal, option_text(run->invocation, OPTION_STATE, ""), &detail);
     int code = follow_refuse(run->invocation, status, &detail);
+    if (code == COMMAND_DONE) follow_allow_stored_sources(&run->follower);
     if (code == COMMAND_DONE) code = allow_watch_start(&run->allow, &run->loop);
     if (code == COMMAND_DONE && run->follower.settings.is_once) allow_watch_await_names(&run->allow);
     if (code == COMMAND_DONE) code = follow_open_outlets(run);

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "client/connection.h"
+#include "follow/own_feed.h"
 
 #define HEALTH_LOG     "journalctl -u " HEALTH_FOLLOWER_UNIT
 #define HEALTH_RESTART "systemctl restart " HEALTH_FOLLOWER_UNIT
@@ -47,6 +48,9 @@ static void health_judge_settings(const struct host_facts *host, json_t *trouble
     static const struct health_kind broken = {
         "settings", HEALTH_WARNING, "THIS HOST'S SETTINGS ARE BROKEN",
         "Mend that file. A follower that runs goes on as it was, but the next may not start."};
+    static const struct health_kind exposed = {
+        "cleartext", HEALTH_WARNING, "A TOKEN CROSSES THE NETWORK IN THE CLEAR",
+        "Turn on TLS at that member, and give its https:// address in " LOCAL_HOST_SETTINGS "."};
     /* Only a notice, since the owner has chosen these ports. */
     static const struct health_kind missed = {"ports", HEALTH_OK, "SSH IS NOT GUARDED",
                                               "credimus setup host --mend --ports LIST"};
@@ -54,6 +58,13 @@ static void health_judge_settings(const struct host_facts *host, json_t *trouble
     const char *guarded = local_host_option(&host->settings.words, "--ports");
     unsigned port = host_settings_missed_ssh(&host->settings.spares);
     if (host->fault[0] != '\0') health_add(troubles, broken, "%s: %s", host->path, host->fault);
+    for (uint32_t i = 0; i < host->settings.words.members.count; i++) {
+        const char *member = host->settings.words.members.at[i];
+        char *url = strndup(member, strcspn(member, ","));
+        if (url != NULL && strchr(member, ',') != NULL && !own_feed_is_safe(url))
+            health_add(troubles, exposed, "this host sends its token to %s over plain HTTP", url);
+        free(url);
+    }
     if (port == 0 || guarded == NULL) return;
     (void)snprintf(ports, sizeof ports, "%s,%u", guarded, port);
     health_fill(health_add(troubles, missed, "this host guards port 22, but sshd listens on %u", port), "LIST",

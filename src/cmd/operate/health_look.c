@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
+#include "client/cleartext.h"
 #include "cmd/follow/outlet_kinds.h"
 #include "cmd/lists/inquiry.h"
 #include "follow/journal.h"
@@ -201,6 +202,7 @@ static void health_ask_as_host(const struct invocation *invocation, struct healt
     struct client *client;
     owner_name(host->token);
     owner_name(host->ca);
+    cleartext_allow(host->url);
     if (client_at_url(invocation, host->url, host->token, host->ca, &client, &detail) != STATUS_OK) return;
     facts->host_token = health_ask(client, "/v1/token", true, facts);
     client_close(client);

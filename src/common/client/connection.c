@@ -16,8 +16,10 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "client/cleartext.h"
 #include "client/resolve.h"
 #include "crypto/secret.h"
+#include "home/address.h"
 #include "home/directory.h"
 #include "home/group_file.h"
 #include "home/keys.h"
@@ -57,6 +59,7 @@ struct client {
     char base[URL_BYTES / 2]; /* what comes before each path */
     bool is_url;              /* there is no directory */
     bool is_any_server;
+    bool has_kept_token; /* the present call would have sent it in the clear */
     const char *remark;
     struct client_file {
         const char *condition; /* NULL but during client_get_file */
@@ -347,6 +350,24 @@ static int client_on_socket(void *context, curl_socket_t socket, curlsocktype pu
     return CURL_SOCKOPT_OK;
 }
 
+/* libcurl asks for each address that the name leads to. */
+static curl_socket_t client_open_loopback(void *context, curlsocktype purpose, struct curl_sockaddr *address) {
+    struct client *client = context;
+    (void)purpose;
+    if (address_is_loopback(&address->addr)) return socket(address->family, address->socktype, address->protocol);
+    client->has_kept_token = true;
+    return CURL_SOCKET_BAD;
+}
+
+static void client_guard_token(struct client *client) {
+    client->has_kept_token = false;
+    if (!client->is_url || client->config.token[0] == '\0' || strncmp(client->base, "http://", 7) != 0 ||
+        cleartext_is_allowed(client->base))
+        return;
+    (void)curl_easy_setopt(client->curl, CURLOPT_OPENSOCKETFUNCTION, client_open_loopback);
+    (void)curl_easy_setopt(client->curl, CURLOPT_OPENSOCKETDATA, client);
+}
+
 /* What libcurl moves at a time. With its own sizes, a list takes thousands of turns. */
 enum { CLIENT_PIECE_BYTES = 256 << 10 };
 
@@ -464,7 +485,12 @@ static void client_explain_failure(const struct client *client, CURLcode code, s
     bool is_founder = genesis_has(&config->genesis, config->member);
     const char *name = is_founder ? config->genesis.member_names[config->member] : "this member";
     if (client_explain_tls(client, code, ret_detail)) return;
-    if (code == CURLE_WRITE_ERROR) {
+    if (client->has_kept_token) {
+        config_detail_set(ret_detail,
+                          "the token would cross the network in the clear; use https://, or set " CLEARTEXT_VARIABLE
+                          "=%s",
+                          client->base);
+    } else if (code == CURLE_WRITE_ERROR) {
         config_detail_set(ret_detail, "the answer from %s is larger than this client can take", client->base);
     } else if (client->proxy != NULL) {
         config_detail_set(ret_detail, "no answer from %s through the proxy in " CLIENT_PROXY_VARIABLE " (%s)",
@@ -625,6 +651,7 @@ static void client_note_failure(struct client *client, CURLcode code) {
         {CURLE_OUT_OF_MEMORY, CLIENT_OUT_OF_MEMORY},
     };
     long sent_bytes = 0;
+    if (client->has_kept_token) client->failure.cause = CLIENT_STRANGER;
     client->failure.was_sent =
         curl_easy_getinfo(client->curl, CURLINFO_REQUEST_SIZE, &sent_bytes) != CURLE_OK || sent_bytes > 0;
     for (size_t i = 0; i < sizeof causes / sizeof *causes; i++)
@@ -654,6 +681,7 @@ static enum status client_exchange(struct client *client, const char *path, stru
     set_common(client, url);
     set_request(client, body);
     client_set_trust(client);
+    client_guard_token(client);
     (void)curl_easy_setopt(client->curl, CURLOPT_ERRORBUFFER, client->error);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERFUNCTION, client_take_header);
     (void)curl_easy_setopt(client->curl, CURLOPT_HEADERDATA, &reply);

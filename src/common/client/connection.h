@@ -68,7 +68,7 @@ struct client_failure {
         CLIENT_UNANSWERED, /* no connection, or a broken one */
         CLIENT_TIMED_OUT,
         CLIENT_CANCELLED,
-        CLIENT_STRANGER, /* its certificate of TLS is refused */
+        CLIENT_STRANGER, /* its certificate of TLS is refused, or a token needs one */
         CLIENT_OVERSIZED,
         CLIENT_OUT_OF_MEMORY,
     } cause;

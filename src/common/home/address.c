@@ -48,3 +48,18 @@ enum status abci_address_parse(const char *text, struct abci_address *ret_addres
     }
     return status;
 }
+
+bool address_is_loopback(const struct sockaddr *address) {
+    if (address == NULL) return false;
+    if (address->sa_family == AF_INET) {
+        struct sockaddr_in v4;
+        memcpy(&v4, address, sizeof v4);
+        return ntohl(v4.sin_addr.s_addr) >> 24 == IN_LOOPBACKNET;
+    }
+    if (address->sa_family != AF_INET6) return false;
+    struct sockaddr_in6 v6;
+    memcpy(&v6, address, sizeof v6);
+    /* So a listener for both families sees IPv4. */
+    if (IN6_IS_ADDR_V4MAPPED(&v6.sin6_addr)) return v6.sin6_addr.s6_addr[12] == IN_LOOPBACKNET;
+    return IN6_IS_ADDR_LOOPBACK(&v6.sin6_addr);
+}

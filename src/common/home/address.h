@@ -22,4 +22,7 @@ struct abci_address {
 enum status abci_address_parse(const char *text, struct abci_address *ret_address, char *ret_detail,
                                size_t detail_bytes) MUST_USE;
 
+/* False for NULL. */
+bool address_is_loopback(const struct sockaddr *address);
+
 #endif

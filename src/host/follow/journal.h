@@ -9,8 +9,9 @@
 #include "follow/lineage.h"
 #include "home/config.h"
 
-#define JOURNAL_LIST_FILE    "list.cert"
-#define JOURNAL_CHANGES_FILE "changes"
+#define JOURNAL_LIST_FILE      "list.cert"
+#define JOURNAL_CHANGES_FILE   "changes"
+#define JOURNAL_CLEARTEXT_FILE "allow-http"
 
 enum { JOURNAL_BYTES_MIN = 64 * 1024 };
 

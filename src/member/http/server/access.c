@@ -4,12 +4,13 @@
 #include <strings.h>
 
 #include "codec/rfc3339.h"
+#include "home/address.h"
 #include "http/lists/allowed.h"
 #include "http/server/origin.h"
 #include "http/server/state.h"
 
 static bool access_is_local(const struct request *request) {
-    return !request->is_proxied && origin_is_loopback(origin_address(request->connection));
+    return !request->is_proxied && address_is_loopback(origin_address(request->connection));
 }
 
 /* Prevents DNS rebinding: a request without a token must address this machine by IP address or as localhost. */

@@ -1,6 +1,7 @@
 /* Connection timeouts and rate limits. Invariant: a link is in at most one list, and lists are sorted by since_ms,
  * because a new wait is always appended. */
 #include "http/server/guard.h"
+#include "home/address.h"
 
 #include <netinet/in.h>
 #include <stdlib.h>
@@ -124,7 +125,7 @@ bool guard_admits(struct guard *guard, const struct sockaddr *address, bool is_l
 
 bool guard_admits_handshake(struct guard *guard, const struct sockaddr *address, uint64_t now_ms) {
     uint64_t requests = guard->requests_per_second > RATE_OF_OTHERS ? guard->requests_per_second : RATE_OF_OTHERS;
-    if (origin_is_loopback(address) ||
+    if (address_is_loopback(address) ||
         guard_spend(guard->handshakes, requests / REQUESTS_A_HANDSHAKE, address, now_ms))
         return true;
     guard->limited++;

@@ -13,8 +13,6 @@
 
 /* NULL when it is not known. */
 const struct sockaddr *origin_address(struct MHD_Connection *connection);
-/* False for NULL. */
-bool origin_is_loopback(const struct sockaddr *address);
 
 /* Whether the request came through a proxy. */
 bool origin_is_proxied(struct MHD_Connection *connection, const char *version);
