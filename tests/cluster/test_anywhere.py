@@ -33,7 +33,7 @@ def by_url(cluster: Cluster, one: Member, other: Member) -> list[str]:
     ]
     said = cluster.run("ask", "--url", url, "--title", "x", "--hypotheses", "a,b", "--evidence", "own", expect=2)
     assert "--token FILE" in said, said
-    cluster.run("tell", "--url", url, *token, "login-harbor", "--observation", "a scan", "--llr", "2", "--ack", "final")
+    cluster.run("tell", "--url", url, *token, TITLES[2], "--observation", "a scan", "--llr", "2", "--ack", "final")
     for member in (["--url", url], [url], [url + "/"], [one.directory]):
         assert json.loads(cluster.run("show", *member, ids[2], "--json"))["items"] == 1, member
     certificate = os.path.join(cluster.directory, "verdict.cert")
@@ -132,7 +132,8 @@ def on_a_terminal(cluster: Cluster, member: Member) -> None:
 def still_open(cluster: Cluster) -> None:
     """An open question, found by its subject, says what it lacks in its own figures. The lead is never rounded up."""
     m0, m1, m2 = (member.directory for member in cluster.members[:3])
-    ask(cluster, "Phishing?", m0, "--about", "bait.example", "--min-margin", "4", "--cap", "10")
+    for member in (m0, m1, m2):
+        ask(cluster, "Phishing?", member, "--about", "bait.example", "--min-margin", "4", "--cap", "10")
     for spelling in ("BAIT.example.", "bait[.]example", "bait.example:443"):
         assert "Phishing?" in cluster.run("show", m0, spelling)
     for member, llr, lacks in (

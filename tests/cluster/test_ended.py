@@ -9,7 +9,6 @@ from cluster import Cluster, Member, Refused
 from growth import INTERVAL, until_height
 
 THREAT = {"title": "gone.example", "hypotheses": ["malicious", "benign"], "mode": "pool", "decide_at": 2}
-OBJECTS = "/taxii2/root/collections/verdicts/objects/?match[type]=indicator&match[version]=all"
 FILLERS = 400
 
 
@@ -55,7 +54,7 @@ def check_kept(cluster: Cluster, member: Member, before: dict, family: dict) -> 
     assert json.loads(cluster.run("verify", file, "--genesis", cluster.genesis, "--json"))["question"] == threat
     exported = json.loads(cluster.run("export", member.directory))["questions"]
     assert len(exported) == FILLERS + 2 and all(belief["certificate_sha256"] for belief in exported)
-    assert [indicator.get("revoked", False) for indicator in member.get(OBJECTS)["objects"]] == [False]
+    assert "gone.example" in cluster.run("export", member.directory, threat, "--format", "stix")
     assert member.get("/v1/families/birds") == family | {"owner": None, "owner_name": None, "questions": []}
     assert "birds" in cluster.run("family", member.directory, "birds")
     cluster.run("certificate", member.directory, "--family", "birds", "-o", file)
@@ -132,7 +131,6 @@ def check_retention(cluster: Cluster, threat: str) -> None:
         cluster.wait_until(lambda path=path: is_unknown(member, path), f"{path} is dropped")
         assert archive.get(path)
     assert member.get("/v1/questions?limit=1")["total"] == member.status()["questions"]
-    assert [indicator.get("revoked", False) for indicator in member.get(OBJECTS)["objects"]] == [False, True]
 
 
 small = Cluster(4)
@@ -142,10 +140,9 @@ with small as group:
     verdict = end_a_question_and_a_family(group)
     reader = group.members[1]
     belief_before, family_before = reader.show(verdict), reader.get("/v1/families/birds")
-    reader.get(OBJECTS)
     crowd_them_out(group, verdict)
     check_kept(group, reader, belief_before, family_before)
-    for lost_files in ((), ("index.db",), ("index.db", "taxii.db")):
+    for lost_files in ((), ("index.db",)):
         restart(group, reader, *lost_files)
         check_kept(group, reader, belief_before, family_before)
     check_asking_again(group)

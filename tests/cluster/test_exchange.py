@@ -294,10 +294,10 @@ def check_stix(cluster, folder):
     certificates = os.path.join(folder, "certificates")
     output = os.path.join(folder, "out.json")
     os.mkdir(certificates)
-    result = credimus(cluster, "export", m0.directory, "--format", "stix", "-o", output)
+    result = credimus(cluster, "export", m0.directory, "login-harbor.example", "--format", "stix", "-o", output)
     assert result.returncode == 1 and not os.path.exists(output), "undecided questions are no indicators"
-    done(credimus(cluster, "export", m0.directory, "--format", "stix", "--undecided", "-o", output, "--certificates",
-                  certificates, "--url", "https://certificates.example"))
+    done(credimus(cluster, "export", m0.directory, "login-harbor.example", "--format", "stix", "--undecided", "-o", output,
+                  "--certificates", certificates, "--url", "https://certificates.example"))
     with open(output) as file:
         bundle = json.load(file)
     indicators = [thing for thing in bundle["objects"] if thing["type"] == "indicator"]
@@ -332,7 +332,7 @@ def schemas(validator):
     with Cluster(4) as cluster, tempfile.TemporaryDirectory() as folder:
         check_imports(cluster)
         output = os.path.join(folder, "out.json")
-        done(credimus(cluster, "export", cluster.members[0].directory, "--format", "stix", "--undecided", "-o", output,
+        done(credimus(cluster, "export", cluster.members[0].directory, "login-harbor.example", "--format", "stix", "--undecided", "-o", output,
                       "--url", "https://certificates.example"))
         judged = subprocess.run([validator, "--version", "2.1", output, BUNDLE], capture_output=True, text=True, timeout=WATCHDOG_S)
         assert judged.returncode == 0 and "[X]" not in judged.stdout, judged.stdout + judged.stderr

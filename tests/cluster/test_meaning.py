@@ -113,18 +113,11 @@ def a_marking_leaves_with_the_verdict(cluster: Cluster) -> None:
         counts(cluster, table, "--ask", "--tlp", "amber", "--rho", "0", member=member)
         cluster.settle()
     path = pathlib.Path(cluster.directory, "out.json")
-    cluster.run("export", cluster.members[0].directory, "--format", "stix", "-o", str(path))
+    cluster.run("export", cluster.members[0].directory, "amber.out.example", "--format", "stix", "-o", str(path))
     objects = json.loads(path.read_text())["objects"]
     (exported,) = [thing for thing in objects if "amber.out" in thing.get("pattern", "")]
     assert exported["object_marking_refs"] == [AMBER], exported
     assert "amber.out.example (TLP:AMBER)" in cluster.run("export", cluster.members[0].directory, "--format", "csv")
-
-    def served() -> list[Json]:
-        page = cluster.members[0].get("/taxii2/root/collections/verdicts/objects/")
-        return [thing for thing in page.get("objects", []) if "amber.out" in thing.get("pattern", "")]
-
-    cluster.wait_until(served, "the verdict over TAXII")
-    assert served()[0]["object_marking_refs"] == [AMBER], served()
     del exported["created_by_ref"]  # or it would be refused as the group's own
     assert counts(cluster, json.dumps([exported]), "--ask")["tlp_amber"] == 1
 

@@ -23,7 +23,7 @@ with Cluster(4) as cluster:
     report = ("--observation", "look", "--llr", "-9", "--ack", "final")
     one, titled = ask("tx-10"), ask("tx-20", "Is tx-20 a refund?")
     alike = ask(one[:6])
-    assert [certified(name) for name in (one[:6], one[:7], "tx-10", "refund")] == [alike, one, one, titled]
+    assert [certified(name) for name in (one[:6], one[:7], "tx-10", "Is tx-20 a refund?")] == [alike, one, one, titled]
     for part in "tx-1", "tx-2":
         assert "no question matches" in run("tell", part, *report, expect=1)
         assert "no question matches" in run("certificate", part, "-o", saved, expect=1)

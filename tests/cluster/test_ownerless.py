@@ -60,7 +60,7 @@ def the_move_keeps_every_answer(cluster: Cluster) -> None:
         finally:
             moved.append(True)
         list(reporting)
-    assert ask(cluster, "running")[0] == running
+    assert ask(cluster, "running", "--owned")[0] == running != ask(cluster, "running")[0]
     assert cluster.members[0].show(running)["items"] == next(names) > 0
     assert cluster.members[0].show(ended)["posterior"] == before
     verify(cluster, ended)
@@ -69,10 +69,10 @@ def the_move_keeps_every_answer(cluster: Cluster) -> None:
 
 
 def ask_says_what_it_joins(cluster: Cluster) -> None:
-    assert "a new round" in ask(cluster, "ended")[1]
+    assert "a new round" in ask(cluster, "ended", "--owned")[1]
     verify(cluster, "ended")
-    assert 'will show: "Worn?"' in ask(cluster, "ended", title="Safe?")[1]
-    assert "list them as yes,no" in ask(cluster, "ended", order="no,yes")[1]
+    assert "under another title" in ask(cluster, "ended", "--owned", title="Safe?")[1]
+    assert "list them as yes,no" in ask(cluster, "ended", "--owned", order="no,yes")[1]
     assert "2.69 to 1" in ask(cluster, "odds", "--decide-at", "0.99")[1]
     for options in (["1"], ["2.5"], ["9", "--canary", "no"], ["9", "--decide-at", "3"], ["9", "--mode", "pool"]):
         question, said = ask(cluster, "bad", "--one-in", *options)
@@ -115,7 +115,7 @@ def asking_again_outlasts_a_member(cluster: Cluster) -> None:
         return ask(cluster, subject, "--one-in", "99")
 
     crowded = WORN | {"subject": "crowded"}
-    crowd = [crowded | {"hypotheses": ["yes", f"no{i}"]} for i in range(32)]
+    crowd = [crowded | {"hypotheses": ["yes", f"no{i}"], "owned": True} for i in range(32)]
     cluster.members[0].post("/v1/questions", [*crowd, crowded | {"one_in": 99}])
     running, ended, split = (again(subject)[0] for subject in ("running", "ended", "split"))
     own = cluster.members[0].ask(**WORN, one_in=99)

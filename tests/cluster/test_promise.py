@@ -143,7 +143,7 @@ def senseless_terms_are_refused_by_name(cluster: Cluster) -> None:
 
 def a_shared_question_takes_imports_and_a_canary_scores(cluster: Cluster) -> None:
     def shared(member: int) -> str:
-        options = ("--title", f"m{member} asks", "--hypotheses", "malicious,benign", "--about", "Harbor.example")
+        options = ("--title", "Malicious?", "--hypotheses", "malicious,benign", "--about", "Harbor.example", "--owned")
         return run(cluster, "ask", *options, member=member).stdout.strip()
 
     question = shared(0)

@@ -362,7 +362,9 @@ def reads(group: Group, member: Member, keeps_history: bool) -> dict[str, Any]:
     exported = json.loads(group.cluster.run("export", member.directory))
     assert set(group.forgotten.values()) < {one["question"] for one in exported["questions"]}
     assert all(one["certificate_sha256"] for one in exported["questions"]), exported
-    indicators = json.loads(group.cluster.run("export", member.directory, "--format", "stix"))["objects"]
+    stix = ("export", member.directory, "--format", "stix")
+    named = (group.questions["decided"], group.forgotten["question"])
+    indicators = [one for ids in ((), named) for one in json.loads(group.cluster.run(*stix, *ids))["objects"]]
     patterns = sorted(one["pattern"] for one in indicators if "pattern" in one)
     assert all(f"[domain-name:value = '{name}.example']" in patterns for name in ("old", "forgotten")), patterns
     for name, whole in (("list", member.get("/v1/questions?limit=500")), ("export", exported)):

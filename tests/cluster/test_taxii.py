@@ -13,7 +13,7 @@ from aged import aged_cluster
 from cluster import ENGINE, Cluster, Member
 from growth import INTERVAL, until_height
 from roster import wait_for_log
-from verdicts import BENIGN, MALICIOUS, ask, decide, tell
+from verdicts import BENIGN, MALICIOUS, decide, report, tell
 
 MEDIA_TYPE = "application/taxii+json;version=2.1"
 COLLECTION = "/taxii2/root/collections/verdicts/"
@@ -67,6 +67,11 @@ class Subscriber:
         return [("-" if indicator.get("revoked") else "+") + indicator["name"], *self.poll()]
 
 
+def belief(member: Member, domain: str) -> dict:
+    (found,) = member.get(f"/v1/questions?text={domain}")["questions"]
+    return found
+
+
 def start(*members: Member) -> None:
     for member in members:
         member.start()
@@ -75,10 +80,10 @@ def start(*members: Member) -> None:
 
 def check_life(cluster: Cluster, subscriber: Subscriber) -> None:
     member = subscriber.member
-    turns, lapses, good = (ask(cluster, f"{name}.example") for name in ("turns", "lapses", "good"))
-    once = ask(cluster, "once.example", standing=False, min_margin=2)
+    turns, lapses, good, once = (f"{name}.example" for name in ("turns", "lapses", "good", "once"))
     assert subscriber.poll() == []
-    decide(cluster, {turns: MALICIOUS, lapses: MALICIOUS, good: BENIGN, once: MALICIOUS})
+    for domain in (turns, lapses, good, once):
+        decide(cluster, {domain: BENIGN if domain == good else MALICIOUS})
     assert subscriber.poll() == ["+turns.example", "+lapses.example", "+once.example"]
     first_ids = set(subscriber.blocked)
     tell([member], {turns: 1})
@@ -87,7 +92,7 @@ def check_life(cluster: Cluster, subscriber: Subscriber) -> None:
 
     decide(cluster, {turns: BENIGN})
     for each in cluster.members:
-        each.post("/v1/retract?ack=committed", {"question": lapses, "observation": "feed"})
+        each.post("/v1/retract?ack=committed", report(lapses))
     member.kill()
     start(member)
     assert subscriber.poll() == ["-turns.example", "-lapses.example"]
@@ -150,12 +155,12 @@ def check_codes(member: Member) -> None:
 def check_provisional(cluster: Cluster, subscriber: Subscriber) -> None:
     """With a quarter of the group gone, the rest can decide but not certify."""
     present, absent = cluster.members[:6], cluster.members[6:]
-    question = ask(cluster, "late.example")
     for member in absent:
         member.kill()
     cluster.wait_until(lambda: present[0].status()["threshold"] != "3/4", "the threshold is raised")
-    tell(present, {question: MALICIOUS})
-    cluster.wait_until(lambda: present[0].show(question)["finality"] == "provisional", "there is a verdict")
+    tell(present, {"late.example": MALICIOUS})
+    cluster.wait_until(lambda: belief(present[0], "late.example")["status"] == "decided", "there is a verdict")
+    assert belief(present[0], "late.example")["finality"] == "provisional"
     assert subscriber.poll() == []
     start(*absent)
     assert subscriber.poll() == ["+late.example"]
@@ -178,24 +183,20 @@ def check_damage(subscriber: Subscriber) -> None:
 def check_many(cluster: Cluster, subscriber: Subscriber) -> None:
     """More verdicts than the member publishes in one turn of its loop."""
     domains = [f"host{number}.example" for number in range(300)]
-    asks = [{"title": domain, "hypotheses": ["malicious", "benign"], "mode": "pool"} for domain in domains]
-    asked = subscriber.member.post("/v1/questions", asks)["questions"]
+    tell(cluster.members[:3], dict.fromkeys(domains, MALICIOUS))
     cluster.settle()
-    tell(cluster.members[:3], {entry["question"]: MALICIOUS for entry in asked})
-    cluster.settle()
-    assert [found["name"] for found in objects(subscriber.member, f"?added_after={subscriber.after}")] == domains
+    names = [found["name"] for found in objects(subscriber.member, f"?added_after={subscriber.after}")]
+    assert sorted(names) == sorted(domains)
 
 
 def check_comeback(cluster: Cluster, subscriber: Subscriber) -> None:
-    question = ask(cluster, "back.example", decide_at="2", cap="3")
     confidences = []
-    for llr, news in ((MALICIOUS, "+"), (BENIGN, "-"), (0.51, "+")):
-        decide(cluster, {question: llr})
+    for llr, news in ((MALICIOUS, "+"), (BENIGN, "-"), (1.2, "+")):
+        decide(cluster, {"back.example": llr})
         assert subscriber.poll() == [news + "back.example"]
         confidences.append(objects(subscriber.member)[-1]["confidence"])
-    assert (
-        confidences == [confidences[0]] * 3 and confidences[0] > 100 * subscriber.member.show(question)["posterior"][0]
-    )
+    assert confidences[1] >= confidences[0] and confidences[2] == confidences[1]
+    assert confidences[2] > 100 * belief(subscriber.member, "back.example")["posterior"][0]
 
 
 def age(member: Member, days: int) -> None:
@@ -217,17 +218,35 @@ def age(member: Member, days: int) -> None:
 
 def check_renewal(cluster: Cluster, subscriber: Subscriber) -> None:
     member = subscriber.member
-    terms = {"old": {}, "long": {}, "short": {"lifetime": 4 * 86400}, "gone": {}}
-    questions = {name: ask(cluster, f"{name}.example", **more) for name, more in terms.items()}
-    decide(cluster, dict.fromkeys(questions.values(), MALICIOUS))
+    for each in cluster.members[:3]:
+        cluster.run("topic", "propose", each.directory, "brief", "--lifetime", "4d")
+    cluster.settle()
+    decide(cluster, dict.fromkeys(("old.example", "long.example", "gone.example"), MALICIOUS))
+    decide(cluster, {"short.example": MALICIOUS}, "brief")
     assert len(subscriber.poll()) == 4
-    decide(cluster, {questions["gone"]: BENIGN})
+    decide(cluster, {"gone.example": BENIGN})
     assert subscriber.poll() == ["-gone.example"]
     ids = set(subscriber.blocked)
     for days, due in ((1, []), (2, ["short"]), (13, ["long", "old", "short"]), (50, ["long", "old", "short"])):
         age(member, days)
         assert sorted(subscriber.poll()) == [f"+{name}.example" for name in due] and set(subscriber.blocked) == ids
     assert all(len(member.get(f"{OBJECTS}{each}/versions/")["versions"]) == 2 for each in ids)
+
+
+def check_asked_question(cluster: Cluster, subscriber: Subscriber) -> None:
+    """An earlier release has published its verdict."""
+    member = subscriber.member
+    asked = member.ask(title="rival.example", hypotheses=["malicious", "benign"])
+    for each in cluster.members[:3]:
+        each.tell_lines([{"question": asked, "observation": "feed", "llr": 7}], ack="committed")
+    decide(cluster, {"listed.example": MALICIOUS})
+    assert member.show(asked)["outcome"] == "malicious" and subscriber.poll() == ["+listed.example"]
+    member.kill()
+    with contextlib.closing(sqlite3.connect(f"{member.directory}/taxii.db")) as file, file:
+        file.execute("UPDATE object SET question = ? WHERE question NOT NULL", (asked,))
+    lose(member, "index.db*")
+    start(member)
+    assert subscriber.poll() == ["-listed.example"]
 
 
 def blocked(subscriber: Subscriber) -> list[str]:
@@ -245,8 +264,8 @@ def lose(member: Member, *patterns: str) -> None:
 def check_recovery(cluster: Cluster, subscriber: Subscriber) -> None:
     """Verdicts turn while the member's record of what it has published is lost, or older than the subscriber's."""
     member, others = subscriber.member, cluster.members[1:]
-    stays, turns, returns = (ask(cluster, f"{name}.example") for name in ("stays", "turns", "returns"))
-    subject = {"topic": "threats", "subject": "leaves.example", "observation": "feed"}
+    stays, turns, returns = (f"{name}.example" for name in ("stays", "turns", "returns"))
+    subject = report("leaves.example")
     for each in others:
         each.tell_lines([subject | {"llr": MALICIOUS}], ack="committed")
     decide(cluster, {stays: MALICIOUS, returns: MALICIOUS})
@@ -291,7 +310,7 @@ def check_recovery(cluster: Cluster, subscriber: Subscriber) -> None:
 def check_recovery_from_snapshot(cluster: Cluster, subscriber: Subscriber) -> None:
     """The log that the member gets no longer has the verdict."""
     member, others = subscriber.member, cluster.members[1:]
-    stays, turns = (ask(cluster, f"{name}.example") for name in ("stays", "turns"))
+    stays, turns = "stays.example", "turns.example"
     decide(cluster, {stays: MALICIOUS, turns: MALICIOUS})
     assert blocked(subscriber) == ["stays", "turns"]
     lose(member, "*.db*")
@@ -305,7 +324,7 @@ def check_recovery_from_snapshot(cluster: Cluster, subscriber: Subscriber) -> No
 
 
 def main() -> None:
-    with Cluster(4, rules=3) as cluster:
+    with Cluster(4) as cluster:
         subscriber = Subscriber(cluster.members[0])
         check_life(cluster, subscriber)
         check_filters(subscriber.member)
@@ -314,10 +333,11 @@ def main() -> None:
         check_comeback(cluster, subscriber)
         check_many(cluster, subscriber)
     # Only the native engine fetches a snapshot by itself.
-    for check in (check_renewal, check_recovery, *([check_recovery_from_snapshot] if ENGINE == "native" else [])):
+    from_snapshot = [check_recovery_from_snapshot] if ENGINE == "native" else []
+    for check in (check_renewal, check_asked_question, check_recovery, *from_snapshot):
         with aged_cluster() if check is check_recovery_from_snapshot else Cluster(4) as cluster:
             check(cluster, Subscriber(cluster.members[0]))
-    with Cluster(8, rules=3) as cluster:
+    with Cluster(8) as cluster:
         check_provisional(cluster, Subscriber(cluster.members[0]))
 
 

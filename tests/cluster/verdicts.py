@@ -5,19 +5,15 @@ from cluster import Cluster, Member
 MALICIOUS, BENIGN = 5, -5
 
 
-def ask(cluster: Cluster, domain: str, **terms: object) -> str:
-    question = {"title": domain, "subject": domain, "hypotheses": ["malicious", "benign"], "mode": "pool"}
-    asked = cluster.members[0].ask(**{**question, "standing": True, **terms})
-    cluster.settle()
-    return asked
+def report(domain: str, topic: str = "threats") -> dict[str, object]:
+    return {"topic": topic, "subject": domain, "observation": "feed"}
 
 
-def tell(members: list[Member], llrs: dict[str, float]) -> None:
+def tell(members: list[Member], llrs: dict[str, float], topic: str = "threats") -> None:
     for member in members:
-        items = [{"question": question, "observation": "feed", "llr": llr} for question, llr in llrs.items()]
-        member.tell_lines(items, ack="committed")
+        member.tell_lines([report(domain, topic) | {"llr": llr} for domain, llr in llrs.items()], ack="committed")
 
 
-def decide(cluster: Cluster, llrs: dict[str, float]) -> None:
-    tell(cluster.members, llrs)
+def decide(cluster: Cluster, llrs: dict[str, float], topic: str = "threats") -> None:
+    tell(cluster.members, llrs, topic)
     cluster.settle()

@@ -37,7 +37,10 @@ def files_hold(cluster: Stored) -> None:
 def says_the_same(cluster: Stored, ids: dict[str, str]) -> None:
     first, shown = cluster.members[0], cluster.json("show.json")
     wrong = lacks([first.show(one["question"]) for one in shown], lasting(shown), "show")
-    wrong += lacks(first.get(PUBLISHED), lasting(cluster.json("taxii.json")), "TAXII")
+    published, stored = first.get(PUBLISHED)["objects"], lasting(cluster.json("taxii.json")["objects"])
+    wrong += lacks(published[: len(stored)], stored, "TAXII")
+    last = {one["id"]: one for one in published if one["type"] == "indicator"}
+    assert last and all(one.get("revoked") for one in last.values()), "asked questions are no indicators"
     wrong += lacks(first.get(f"/v1/questions/{ids['turned']}/history"), lasting(cluster.json("turned-history.json")))
     assert not wrong, "\n".join(wrong)
 

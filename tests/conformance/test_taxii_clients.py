@@ -9,9 +9,9 @@ from cabby.exceptions import UnsuccessfulStatusError
 from taxii2client.v21 import Collection, Server, as_pages
 
 from cluster import Cluster
-from verdicts import BENIGN, MALICIOUS, ask, decide
+from verdicts import BENIGN, MALICIOUS, decide
 
-THREATS = ["bad.example", "198.51.100.7", "2001:db8::/32", "http://bad.example/it's", "a@bad.example", "ab" * 32]
+THREATS = ["bad.example", "45.9.20.7", "2a0e:1d00::/48", "http://worse.example/it's", "a@worst.example", "ab" * 32]
 
 
 def read(collection: Collection, **filters: object) -> list[dict]:
@@ -25,15 +25,16 @@ def read(collection: Collection, **filters: object) -> list[dict]:
 
 
 def check_subscription(cluster: Cluster, collection: Collection) -> None:
-    questions = [ask(cluster, threat) for threat in THREATS]
-    decide(cluster, {**dict.fromkeys(questions, MALICIOUS), ask(cluster, "good.example"): BENIGN})
+    for threat in THREATS:
+        decide(cluster, {threat: MALICIOUS})
+    decide(cluster, {"good.example": BENIGN})
     identity, *indicators = read(collection)
     assert [indicator["name"] for indicator in indicators] == THREATS
     assert {indicator["created_by_ref"] for indicator in indicators} == {identity["id"]}
     assert len(collection.get_manifest(type="indicator")["objects"]) == len(THREATS)
 
     polled_at = datetime.datetime.now(datetime.timezone.utc)
-    decide(cluster, {questions[0]: BENIGN})
+    decide(cluster, {THREATS[0]: BENIGN})
     (revoked,) = read(collection, added_after=polled_at)
     assert revoked["id"] == indicators[0]["id"]
     assert collection.object_versions(revoked["id"])["versions"] == [indicators[0]["modified"], revoked["modified"]]
@@ -53,7 +54,7 @@ def check_taxii_1(url: str) -> None:
 
 
 def main() -> None:
-    cluster = Cluster(4, rules=3)
+    cluster = Cluster(4)
     member = cluster.members[0]
     member.configure(reads_without_token="nobody")
     url = f"http://{member.config['api']}/taxii2/"

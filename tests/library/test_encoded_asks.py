@@ -43,7 +43,7 @@ with Cluster(4) as cluster:
     for body, same in [
         (ask(), {}),
         (ask(mode=5), {"independent": True}),
-        (ask(about=[["Shop.EXAMPLE.", 0], 0, None]), {"subject": "shop.example"}),
+        (ask(about=[["Shop.EXAMPLE.", 0], 0, None]), {"subject": "shop.example", "owned": True}),
         (ask(deadline_us=HOUR_US, about=PLAIN, min_support=0, waits=1), {"wait_for_all": True}),
         (ask(**PANEL, about=PLAIN, min_support=2), {"mode": "panel", "min_support": 2}),
     ]:

@@ -108,13 +108,6 @@ static int name_reading(struct client *client, json_t *tell) {
     return COMMAND_DONE;
 }
 
-static bool tell_is_own_question(struct client *client, const json_t *belief) {
-    json_t *status = client_peek(client, "/v1/status");
-    const bool is_own = json_equal(json_object_get(status, "name"), json_object_get(belief, "asker"));
-    json_decref(status);
-    return is_own;
-}
-
 static int tell_order_named(const struct invocation *invocation, const json_t *hypotheses, json_t *tell) {
     const json_t *named = json_object_get(tell, "loglik");
     json_t *ordered = json_array();
@@ -145,7 +138,8 @@ static int tell_settle_order(const struct invocation *invocation, struct client 
     if (tell_is_by_name(invocation))
         code = tell_order_named(invocation, hypotheses, tell);
     else if (json_is_string(json_array_get(hypotheses, 0)) && reply_text(reply.json, "topic", NULL) == NULL &&
-             !tell_is_own_question(client, reply.json))
+             strcmp(reply_text(reply.json, "status", ""), "open") == 0 &&
+             !json_is_true(json_object_get(reply.json, "asked_here")))
         code = command_refuse(
             invocation, status_name(STATUS_WRONG_HYPOTHESES),
             "another member has chosen the order of these hypotheses, with \"%s\" first; name them, as in --loglik NAME=X,NAME=Y, or give the id %s",

@@ -14,7 +14,7 @@ enum question_match { FIT_NONE, FIT_PART, FIT_ID, FIT_SUBJECT, FIT_TITLE, FITS }
 
 enum { NAMED_MAX = 5, LINE_BYTES = 224, LIMIT = 1000 };
 /* A shorter text, such as a case's number, could be the start of some id by chance. */
-enum { ID_DIGITS_MIN = 8 };
+enum { ID_DIGITS_MIN = 6 };
 
 struct question_search {
     const char *text;

@@ -8,6 +8,7 @@
 #include "http/health_list.h"
 #include "http/metrics.h"
 #include "http/passes.h"
+#include "http/questions/joining.h"
 #include "http/server/resource.h"
 
 /* A member that forgot what it signed is ready only once it takes part again, so that members can be replaced one by
@@ -125,6 +126,9 @@ static struct text reads_render_belief(struct request *request, const struct rec
     render_belief(&text, &notes, belief, finality);
     if (!text.failed) text.bytes--; /* reopens the object */
     if (record_belief_is_case(belief)) dockets_put_ballots(&text, request->http, belief);
+    if (request->read == READ_LOCAL && record_belief_is_open(belief) &&
+        joining_is_asked_here(request->http, &belief->question))
+        text_put_text(&text, ", \"asked_here\": true");
     http_put_stale(request->http, &text);
     text_put_text(&text, "}\n");
     return text;

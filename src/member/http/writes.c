@@ -266,6 +266,7 @@ static enum status submit_ask(struct request *request, struct draft *draft) {
     if (s->ignored.status == STATUS_OK)
         (void)terms_warning_of_ask(ask, draft->rules, machine_heads(http_machine(request->http)), &s->ignored);
     if (s->ignored.status == STATUS_OK) joining_warn(request, ask);
+    if (!request->is_dry) joined_add(&request->http->joined, &s->question);
     if (s->existed && !request->is_dry) late_asks_add(request->http, &s->question, &draft->item);
     if (s->existed) return STATUS_OK;
     enum status status = submit_item(request, http_now(request->http), draft);

@@ -60,6 +60,14 @@ bool joining_is_reopened(struct request *request, const struct question_id *id) 
     return false;
 }
 
+bool joining_is_asked_here(const struct http *http, const struct question_id *id) {
+    const struct machine *machine = http_machine(http);
+    uint64_t index;
+    return joined_has(&http->joined, id) ||
+           (machine_find_question(machine, id, &index) == STATUS_OK && !machine_is_subject(index) &&
+            machine_glance(machine, index).asker == http->self);
+}
+
 /* Finding. */
 
 static void joining_name(struct request *request, const struct item *item) {

@@ -11,6 +11,8 @@
 enum status joining_find(struct request *request, struct draft *draft) MUST_USE;
 /* Whether the submission's question is in the state by now. If so, it counts as executed. */
 bool joining_is_executed(struct request *request);
+/* Whether this member has asked the question. If another had asked first, it may have forgotten that. */
+bool joining_is_asked_here(const struct http *http, const struct question_id *id);
 /* After joining_find. The id of a shared question with an owner does not cover its title, which may say the opposite. */
 bool joining_has_other_title(const struct request *request, const struct item_ask *ask);
 /* After joining_find: warns of a new round, or an open twin with another order of hypotheses or other terms. */

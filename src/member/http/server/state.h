@@ -7,6 +7,7 @@
 #include "diagnosis/absences.h"
 #include "http/metrics.h"
 #include "http/passes.h"
+#include "http/questions/joined.h"
 #include "http/questions/late_asks.h"
 #include "http/server/audit.h"
 #include "http/server/guard.h"
@@ -119,6 +120,7 @@ struct http {
     struct check_desk desk;
     struct late_cases late;
     struct late_asks late_asks;
+    struct joined joined;
     struct absences absences;
     struct text uncounted;      /* the reports on subjects that wait for submitting_end, encoded */
     struct certified certified; /* those of this run, for lists */
