@@ -89,7 +89,9 @@ class _LoopbackConnection(urllib3.connection.HTTPConnection):
         peer = ipaddress.ip_address(self.sock.getpeername()[0])
         if not (getattr(peer, "ipv4_mapped", None) or peer).is_loopback:
             self.close()
-            raise ValueError("the token would cross the network in the clear; use https://, or put the URL in CREDIMUS_ALLOW_HTTP")
+            raise ValueError(
+                "the token would cross the network in the clear; use https://, or put the URL in CREDIMUS_ALLOW_HTTP"
+            )
 
 
 class _LoopbackPool(urllib3.HTTPConnectionPool):
@@ -102,7 +104,13 @@ class Connection:
     With `served`, the member must present the very certificate that it has announced in that file."""
 
     def __init__(
-        self, url: str, token: str | None, served: Path | None, needs_loopback: bool, ca_file: FilePath | None, timeout: float
+        self,
+        url: str,
+        token: str | None,
+        served: Path | None,
+        needs_loopback: bool,
+        ca_file: FilePath | None,
+        timeout: float,
     ) -> None:
         ca_file = ca_file or os.environ.get("CREDIMUS_CA_FILE") or None
         self.url = url

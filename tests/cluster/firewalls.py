@@ -167,6 +167,7 @@ class Site(Cluster):
         self.machines = [Machine(self, number) for number in range(machines)]
         for member in self.members:
             member.configure(api=f"{HUB[4]}:{network.API_PORT + member.number}")
+        os.environ["CREDIMUS_ALLOW_HTTP"] = " ".join(f"http://{member.config['api']}" for member in self.members)
         self.sources = [",".join(self.access(number, "list")) for number in (members - 1, members - 2)]
 
     def access(self, number: int, role: str) -> tuple[str, str]:

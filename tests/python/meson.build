@@ -1,5 +1,5 @@
 # The module as pip installs it. Sanitized builds leave it out.
-foreach name : ['verify', 'member', 'topics', 'follow', 'receipts', 'reports', 'bad_answers', 'small_group', 'histories', 'growing_jury']
+foreach name : ['verify', 'member', 'topics', 'follow', 'receipts', 'reports', 'bad_answers', 'cleartext', 'small_group', 'histories', 'growing_jury']
   test('python ' + name, find_program('python3'), args: files('installed.py', 'test_' + name + '.py'),
     env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'],
     depends: [credimus, libcredimus])

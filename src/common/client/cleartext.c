@@ -24,7 +24,8 @@ bool cleartext_is_allowed(const char *url) {
 void cleartext_allow(const char *urls) {
     const char *named = getenv(CLEARTEXT_VARIABLE);
     char *all;
-    CHECK(asprintf(&all, "%s %s", named != NULL ? named : "", urls) > 0);
+    const int bytes = asprintf(&all, "%s %s", named != NULL ? named : "", urls);
+    CHECK(bytes > 0);
     MUST(setenv(CLEARTEXT_VARIABLE, all, 1));
     free(all);
 }
