@@ -5,7 +5,7 @@ cmd_library_sources = files(
   # Shared: the screen and output files.
   'terminal/named_files.c', 'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
   # Shared: the client of a member's API.
-  'client/client.c', 'client/evidence.c', 'client/find_question.c', 'client/local.c', 'client/rules.c',
+  'client/client.c', 'client/evidence.c', 'client/find_question.c', 'client/local.c', 'client/markings.c', 'client/rules.c',
   'client/settings_line.c', 'client/succession.c',
   # Shared: the child that reads foreign files, and its parent.
   'confined/broker.c', 'confined/confined.c', 'confined/forwarded.c', 'confined/inside.c', 'confined/relay.c',

@@ -49,6 +49,8 @@ foreach name, arguments : {
   'predictions': [],
   'promise': [],
   'ownerless': [],
+  'safe_meanings': [],
+  'safe_outputs': [],
   'long_reads': [],
   'backup': [],
   'behind_proxy': [],
@@ -209,7 +211,7 @@ test('cluster indicators', find_program(meson.project_source_root() / 'examples'
 credimus_next = executable('credimus-next', cmd_sources, include_directories: source_root, dependencies: [cmd_dep],
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '-next"')
 net_environment = environment({'CREDIMUS': credimus.full_path(), 'CREDIMUS_NEXT': credimus_next.full_path()})
-foreach name : ['allow', 'split', 'quarter', 'flap', 'process', 'clock', 'upgrade', 'members', 'founding', 'jury', 'reach', 'firewall', 'spares', 'bouncers', 'seen']
+foreach name : ['allow', 'split', 'quarter', 'flap', 'process', 'clock', 'upgrade', 'members', 'founding', 'jury', 'reach', 'firewall', 'spares', 'bouncers', 'seen', 'cleartext']
   test('cluster net ' + name, python, args: files('test_net_' + name + '.py'), env: net_environment,
     suite: ['cluster', 'net'] + ('net ' + name in main_job ? ['main'] : []), depends: [credimus, credimus_next])
 endforeach

@@ -1,6 +1,6 @@
 """Behind a proxy nothing is open by accident: real nginx, Caddy and HAProxy before a member, as the package's samples
 have them and as people set them up in a minute. Strangers who come that way read nothing without a token, whatever they
-say the host is; with one they read and write as anybody else. People of this machine need none, and what the setting
+say the host is; with one they read and write as anybody else. The member's own user needs none, and what the setting
 says counts with a reload."""
 
 import http.client
@@ -148,33 +148,30 @@ def behind(
         process.wait(30)
 
 
+PERSON, SERVICE = 1234, 33
+PROBES = ("/v1/status", "/metrics", "/healthz")
+
+
+def as_user(user: int, port: int, path: str) -> str:
+    words = ["setpriv", f"--reuid={user}", "--clear-groups", "curl", "-s", "-o", "/dev/null", "-w", "%{http_code}"]
+    url = f"http://127.0.0.1:{port}{path}"
+    return subprocess.run([*words, url], capture_output=True, text=True, check=True, timeout=60).stdout
+
+
 def by_setting(cluster: Cluster, member: Member) -> None:
     """Of this machine itself."""
     port = int(member.config["api"].rsplit(":", 1)[1])
     assert ask(port, "/v1/status")[0] == 200
+    has_users = skips.can_try("other users of this machine", skips.not_root() or skips.missing("setpriv"))
+    assert not has_users or [as_user(PERSON, port, path) for path in PROBES] == ["401", "200", "200"]
     for readers, code in (("nobody", 401), ("machine", 200), ("people", 200)):
         member.configure(reads_without_token=readers)
         member.process.send_signal(signal.SIGHUP)
         cluster.wait_until(lambda code=code: ask(port, "/v1/status")[0] == code, f"{readers}: {code}")
-    if skips.can_try("a service of this machine", skips.not_root() or skips.missing("setpriv")):
+    if has_users:
+        assert as_user(PERSON, port, "/v1/status") == "200"
         # A service of this machine, which could be a proxy that says nothing.
-        fetch = [
-            "setpriv",
-            "--reuid=33",
-            "--clear-groups",
-            "curl",
-            "-s",
-            "-o",
-            "/dev/null",
-            "-w",
-            "%{http_code}",
-            f"http://127.0.0.1:{port}",
-        ]
-        for path, code in (("/v1/status", "401"), ("/metrics", "200"), ("/healthz", "200")):
-            got = subprocess.run(
-                [*fetch[:-1], fetch[-1] + path], capture_output=True, text=True, check=True, timeout=60
-            ).stdout
-            assert got == code, (path, got)
+        assert [as_user(SERVICE, port, path) for path in PROBES] == ["401", "200", "200"]
 
 
 def main() -> None:

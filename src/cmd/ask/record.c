@@ -3,6 +3,7 @@
 
 #include "cmd/ask/record_report.h"
 #include "cmd/ask/record_view.h"
+#include "cmd/client/markings.h"
 #include "cmd/lists/topic_list.h"
 #include "cmd/options.h"
 
@@ -14,12 +15,22 @@ static const struct option_spec options[] = {
     {0},
 };
 
+static int record_note_marking(const struct invocation *invocation, const char *topic) {
+    struct reply reply;
+    const int code = topic_list_get(invocation, topic, "", &reply);
+    if (code != COMMAND_DONE) return code;
+    markings_note_name(reply_text(reply.json, "marking", NULL));
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
 static int record_run(const struct invocation *invocation) {
     const char *topic = option_text(invocation, OPTION_TOPIC, NULL),
                *report = option_text(invocation, OPTION_REPORT, NULL);
     struct reply reply;
     if (topic == NULL) return command_misuse(invocation, "missing option: --topic NAME");
-    int code = topic_list_get(invocation, topic, "/record", &reply);
+    int code = report != NULL ? record_note_marking(invocation, topic) : COMMAND_DONE;
+    if (code == COMMAND_DONE) code = topic_list_get(invocation, topic, "/record", &reply);
     if (code != COMMAND_DONE) return code;
     if (report != NULL) code = record_report_write(invocation, report, reply.json);
     if (code == COMMAND_DONE && invocation->json) {

@@ -16,6 +16,7 @@
 #include "base/check.h"
 #include "cmd/ask/record_view.h"
 #include "cmd/client/client.h"
+#include "cmd/client/markings.h"
 #include "cmd/command.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/lists/topic_list.h"
@@ -31,6 +32,7 @@
 #include "publish/cutouts.h"
 #include "publish/indicator.h"
 #include "subject/pattern.h"
+#include "subject/title.h"
 #include "text/array.h"
 #include "text/stream.h"
 #include "wire/certificate.h"
@@ -219,9 +221,6 @@ static int export_add_marking(struct export *export, json_t *belief) {
         int code = export_get_unless_gone(export, path, &reply);
         if (code != COMMAND_DONE) return code;
         const char *name = reply_text(reply.json, "marking", NULL);
-        /* The columns of the CSV are fixed, and have no place for it. */
-        if (name != NULL && strcmp(name, marking_names[MARKING_GREEN]) != 0)
-            (void)fprintf(stderr, "credimus export: the topic %s is marked TLP %s\n", topic, screen_name(name));
         if (json_object_get(reply.json, "checkers") != NULL &&
             strcmp(option_text(export->invocation, OPTION_TOPIC, topic), topic) == 0)
             (void)fprintf(
@@ -237,6 +236,11 @@ static int export_add_marking(struct export *export, json_t *belief) {
     json_t *marking = json_object_get(export->markings, topic);
     MUST(json_is_null(marking) ? json_object_clear(belief) : json_object_set(belief, "marking", marking));
     return COMMAND_DONE;
+}
+
+static const char *export_marking_of(const json_t *belief) {
+    struct slice title = slice_of_text(reply_text(belief, "title", ""));
+    return reply_text(belief, "marking", marking_names[marking_take_from_title(&title)]);
 }
 
 static bool export_wants(const struct export *export, const json_t *belief) {
@@ -310,12 +314,14 @@ static void put_row(FILE *out, const json_t *belief, size_t h) {
     (void)fprintf(out, ",%lld,%lld,%s,", reply_whole(belief, "contributors"), reply_whole(belief, "items"),
                   reply_text(belief, "certificate_sha256", ""));
     output_put_cell(out, reply_text(belief, "subject", ""));
+    (void)fputc(',', out);
+    output_put_cell(out, export_marking_of(belief));
     (void)fputs("\r\n", out);
 }
 
 static void export_begin_csv(struct export *export) {
     (void)fputs("question,title,mode,status,outcome,finality,height,hypothesis,posterior,log_odds_quanta,flip_margin,"
-                "contributors,items,certificate_sha256,subject\r\n",
+                "contributors,items,certificate_sha256,subject,marking\r\n",
                 export->out);
 }
 
@@ -443,8 +449,10 @@ static int export_flush(struct export *export) {
 
 /* Each step can change the belief, and so whether it is wanted. */
 static int export_take(struct export *export, json_t *belief) {
-    int code = export_wants(export, belief) ? add_certificate(export, belief) : COMMAND_DONE;
-    if (code == COMMAND_DONE && export_wants(export, belief)) code = export_add_marking(export, belief);
+    int code = export_wants(export, belief) ? export_add_marking(export, belief) : COMMAND_DONE;
+    if (code != COMMAND_DONE || !export_wants(export, belief)) return code;
+    markings_note_name(export_marking_of(belief));
+    code = add_certificate(export, belief);
     if (code != COMMAND_DONE || !export_wants(export, belief)) return code;
     export->questions++;
     export->passed += !export->format->put(export, belief);

@@ -126,6 +126,7 @@ static int why_keep_content(const struct invocation *invocation, json_t *report,
     if (OWNER_CALL(folder, mkdir(folder, 0700)) != 0 && errno != EEXIST)
         return command_refuse(invocation, status_name(STATUS_IO), "%s cannot be created: %s", folder,
                               strerror(errno));
+    output_mark(MARKING_RED, false); /* an attachment may hold anything */
     return output_write(invocation, path, content);
 }
 

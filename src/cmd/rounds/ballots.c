@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "cmd/client/client.h"
+#include "cmd/client/markings.h"
 #include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
@@ -98,6 +99,7 @@ int ballots_export(const struct invocation *invocation, const char *topic, uint3
     struct client *client = NULL;
     int code = round_path_of_cases(invocation, topic, "cases", option_after, start);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
+    if (code == COMMAND_DONE) markings_note_topic(client, slice_of_text(topic));
     while (code == COMMAND_DONE && !run.is_done) {
         struct reply reply = {0};
         (void)snprintf(page, sizeof page, "%s&limit=1000", start);

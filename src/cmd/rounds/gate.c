@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/client/client.h"
+#include "cmd/client/markings.h"
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"
@@ -275,6 +276,8 @@ static int gate_run(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &wait.client);
     if (code != COMMAND_DONE) return code;
     code = gate_fetch(&wait, path, timeout_us, &reply);
+    if (code == COMMAND_DONE && output != NULL)
+        markings_note_topic(wait.client, slice_of_text(option_text(invocation, OPTION_TOPIC, "")));
     client_close(wait.client);
     const struct slice certificate = gate_bytes_of(&reply);
     if (code == COMMAND_DONE && output != NULL) code = output_write(invocation, output, certificate);

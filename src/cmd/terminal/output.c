@@ -88,6 +88,7 @@ int output_check_name(const struct invocation *invocation, const char *path) {
 static int output_open(struct output_file *output) {
     struct stat about, link;
     if (output_check_name(output->invocation, output->path) != COMMAND_DONE) return COMMAND_USAGE;
+    output->marking = output_marking;
     bool exists = stat(output->path, &about) == 0;
     if (exists && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) {
         output->file = open(output->path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
@@ -114,6 +115,10 @@ struct output_file output_of(const struct invocation *invocation, const char *pa
 
 int output_put(struct output_file *output, struct slice bytes) {
     int code = output->file < 0 ? OWNER_CALL(output->path, output_open(output)) : COMMAND_DONE;
+    /* These bytes may be the first that are marked. */
+    if (code == COMMAND_DONE && output->marking != output_marking && output->temporary[0] != '\0' &&
+        fchmod(output->file, 0600) != 0)
+        code = output_refuse(output, "can't be written");
     while (code == COMMAND_DONE && bytes.bytes > 0) {
         ssize_t written = write(output->file, bytes.data, bytes.bytes);
         if (written < 0 && errno != EINTR) code = output_refuse(output, "can't be written");

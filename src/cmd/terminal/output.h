@@ -31,6 +31,7 @@ struct output_file {
     const char *path;
     char temporary[CONFIG_PATH_BYTES];
     int file;
+    enum marking marking; /* when it was opened */
     struct sigaction actions[OUTPUT_SIGNALS];
 };
 struct output_file output_of(const struct invocation *invocation, const char *path);

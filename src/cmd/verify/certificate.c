@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "cmd/client/client.h"
+#include "cmd/client/markings.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
@@ -241,6 +242,16 @@ static void certificate_report(const struct invocation *invocation, const struct
     command_print_json(json, 0);
 }
 
+static void certificate_note_marking(struct client *client, const struct certificate_target *target) {
+    struct record_topic topic;
+    if (record_topic_read(target->parts.tries.topic, &topic) == STATUS_OK)
+        output_mark(topic.terms.marking, topic_is_list(&topic.terms));
+    else if (strcmp(target->kind, "topic") == 0)
+        markings_note_topic(client, slice_of_text(target->name));
+    else
+        markings_note_question(client, target->belief.topic, target->belief.title);
+}
+
 static int certificate_save(const struct invocation *invocation, struct client *client,
                             struct certificate_target *target) {
     struct reply reply;
@@ -249,6 +260,7 @@ static int certificate_save(const struct invocation *invocation, struct client *
     if (code != COMMAND_DONE) return code;
     const struct slice file = slice_of(reply.text, reply.bytes);
     code = certificate_look(invocation, target, file);
+    if (code == COMMAND_DONE) certificate_note_marking(client, target);
     if (code == COMMAND_DONE && certificate_wants_table(invocation))
         code = certificate_count_rest(client, target, &rest);
     if (code == COMMAND_DONE) code = output_write(invocation, option_text(invocation, OPTION_OUTPUT, ""), file);

@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "cmd/client/client.h"
+#include "cmd/client/markings.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
@@ -84,6 +85,16 @@ static void logged_fetch_tell(const struct logged_fetching *fetching, const char
                      output, bytes, screen_name(report->author), output, directory, directory[0] != '\0' ? "/" : "");
 }
 
+static void logged_fetch_note_marking(const struct logged_fetching *fetching) {
+    char path[64];
+    (void)snprintf(path, sizeof path, "/v1/questions/%s", fetching->wanted->question);
+    json_t *belief = client_peek(fetching->client, path);
+    if (belief == NULL) markings_note_name(NULL);
+    markings_note_question(fetching->client, slice_of_text(reply_text(belief, "topic", "")),
+                           slice_of_text(reply_text(belief, "title", "")));
+    json_decref(belief);
+}
+
 static int logged_fetch_save(struct logged_fetching *fetching, const char *output) {
     const struct logged_wanted *wanted = fetching->wanted;
     char observation[3 * OBSERVATION_BYTES_MAX + 1], path[sizeof observation + 160];
@@ -96,6 +107,7 @@ static int logged_fetch_save(struct logged_fetching *fetching, const char *outpu
     if (code != COMMAND_DONE) return code;
     const struct slice file = slice_of(reply.text, reply.bytes);
     code = logged_fetch_check(fetching, file);
+    if (code == COMMAND_DONE) logged_fetch_note_marking(fetching);
     if (code == COMMAND_DONE) code = output_write(fetching->invocation, output, file);
     if (code == COMMAND_DONE) logged_fetch_tell(fetching, output, file.bytes);
     reply_free(&reply);

@@ -1,0 +1,78 @@
+"""No output replaces an input or a member's file, and none is wider than its contents."""
+
+import csv
+import os
+import pathlib
+import stat
+
+from cluster import Cluster
+
+
+def mode(path: pathlib.Path) -> int:
+    return stat.S_IMODE(path.stat().st_mode)
+
+
+def write_votes(folder: pathlib.Path) -> list[pathlib.Path]:
+    files = [folder / f"{name}.csv" for name in ("a", "b", "c")]
+    for file in files:
+        file.write_text("id,label\n" + "".join(f"case-{i},{('ham', 'spam')[i % 2]}\n" for i in range(20)))
+    return files
+
+
+def outputs_leave_inputs_alone(cluster: Cluster, folder: pathlib.Path) -> None:
+    files = write_votes(folder)
+    (folder / "link.csv").symlink_to(files[1])
+    for name in (files[1], folder / "link.csv", folder / "." / "b.csv"):
+        assert "among the files to read" in cluster.run("combine", *files, "-o", name, expect=2)
+    assert files[1].read_text() == files[0].read_text()
+    home = pathlib.Path(cluster.members[0].directory)
+    for name in ("key", "token", "config.json", "genesis.json"):
+        before = (home / name).read_bytes()
+        said = cluster.run("certificate", home, "--topic", "threats", "-o", home / name, expect=2)
+        assert "member's own files" in said
+        assert (home / name).read_bytes() == before
+
+
+def outputs_are_as_narrow_as_inputs(cluster: Cluster, folder: pathlib.Path) -> None:
+    files, table = write_votes(folder), folder / "table.csv"
+    cluster.run("combine", *files, "-o", table)
+    assert mode(table) == 0o644
+    files[2].chmod(0o600)
+    cluster.run("combine", *files, "-o", table)
+    assert mode(table) == 0o600
+    table.chmod(0o640)
+    cluster.run("combine", *files, "-o", table)
+    assert mode(table) == 0o640, "a group that the user has chosen stays"
+
+
+def marked_outputs_are_private(cluster: Cluster, folder: pathlib.Path) -> None:
+    home = cluster.members[0].directory
+    for member in cluster.members[:3]:
+        cluster.run("topic", "propose", member.directory, "secret", "--tlp", "red")
+    for topic in ("secret", "threats"):
+        cluster.wait_until(lambda topic=topic: topic in cluster.run("topic", "list", home), "the topic")
+        cluster.settle()
+        for member in cluster.members[:3]:
+            words = ["--topic", topic, "--observation", "seen", "--probability", "0.99", "--ack", "final"]
+            cluster.run("tell", member.directory, f"{topic}.example", *words)
+    cluster.settle()
+    for topic, marking, wanted in (("secret", "red", 0o600), ("threats", "green", 0o644)):
+        whole, entry, table, names = (folder / f"{topic}.{end}" for end in ("cert", "entry", "csv", "txt"))
+        cluster.run("certificate", home, "--topic", topic, "-o", whole)
+        cluster.run("certificate", home, f"{topic}.example", "-o", entry)
+        cluster.run("export", home, "--topic", topic, "--format", "csv", "-o", table)
+        cluster.run("verify", whole, "--genesis", cluster.genesis, "--topic", topic, "--format", "list", "-o", names)
+        assert [mode(file) for file in (whole, entry, table, names)] == [wanted] * 4, topic
+        assert {row["marking"] for row in csv.DictReader(table.read_text().splitlines())} == {marking}
+
+
+def main() -> None:
+    os.umask(0o022)
+    with Cluster(4) as cluster:
+        folder = pathlib.Path(cluster.directory)
+        outputs_leave_inputs_alone(cluster, folder)
+        outputs_are_as_narrow_as_inputs(cluster, folder)
+        marked_outputs_are_private(cluster, folder)
+
+
+main()
