@@ -6,7 +6,7 @@ machine_lib = static_library('machine',
   'juries/checks_snapshot.c', 'juries/docket_log.c', 'juries/juries.c', 'juries/jury_chain.c', 'juries/rounds.c', 'juries/sealed_ids.c',
   'lists/cover_tree.c', 'lists/covers.c', 'lists/grace.c', 'lists/subjects_convert.c',
   'questions/due.c', 'questions/entry_room.c', 'questions/entry_snapshot.c', 'questions/families.c', 'questions/forgetting.c',
-  'questions/opinions.c', 'questions/opposition.c', 'questions/ownerless.c', 'questions/preview.c', 'questions/question_entry.c',
+  'questions/opinions.c', 'questions/opposition.c', 'questions/ownerless.c', 'questions/packed_steps.c', 'questions/preview.c', 'questions/question_entry.c',
   'questions/registry.c', 'questions/tracks.c', 'questions/waiting.c', 'questions/watch.c',
   include_directories: wing_includes,
   dependencies: [base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep, belief_dep, calibration_dep, standing_dep])

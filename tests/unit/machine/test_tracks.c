@@ -425,6 +425,22 @@ static void when_the_pages_run_out_the_oldest_questions_leave_early_and_verdicts
     rig_end(&rig);
 }
 
+static void packing_loses_no_step_and_zeros_add_silent_places(void **state) {
+    struct prng prng = seeded_prng();
+    (void)state;
+    for (uint32_t count = HYPOTHESES_MIN; count <= TRACK_HYPOTHESES_MAX; count++) {
+        for (uint32_t places = 1; places < MEMBERS_MAX; places += 1 + places / 8) {
+            uint8_t steps[MEMBERS_MAX * TRACK_HYPOTHESES_MAX] = {0}, back[sizeof steps],
+                                        room[PACKED_STEPS_BYTES_MAX] = {0};
+            for (uint32_t i = 0; i < places * count; i++) steps[i] = (uint8_t)prng_below(&prng, TRACK_STEPS_MAX + 1);
+            for (size_t m = 0; m < places; m++) steps[m * count + prng_below(&prng, count)] = 0;
+            assert_int_equal(packed_steps_places(packed_steps_of(steps, places, count, room).bytes, count), places);
+            packed_steps_unpack(slice_of(room, packed_steps_bytes(places + 1, count)), count, back);
+            assert_memory_equal(back, steps, (size_t)(places + 1) * count);
+        }
+    }
+}
+
 static void a_damaged_snapshot_is_refused_or_harmless(void **state) {
     struct rig rig = rig_new(4, 2);
     struct prng prng = seeded_prng();
@@ -469,6 +485,7 @@ int main(void) {
         cmocka_unit_test(a_newcomer_learns_nothing_from_the_reports_of_its_place_before_it),
         cmocka_unit_test(a_checker_who_vanishes_stops_the_verdicts_and_fills_no_memory),
         cmocka_unit_test(when_the_pages_run_out_the_oldest_questions_leave_early_and_verdicts_stay_counted),
+        cmocka_unit_test(packing_loses_no_step_and_zeros_add_silent_places),
         cmocka_unit_test(a_damaged_snapshot_is_refused_or_harmless),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

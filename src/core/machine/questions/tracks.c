@@ -88,26 +88,29 @@ bool tracks_judge(const struct machine *machine, const struct row *row, bool has
                   struct track_seal *ret_seal) {
     const struct topic_slot *topic = &machine->topics.slots[row->topic];
     const struct track_terms *terms = &topic->shown.record.terms.track;
-    const size_t count = belief->hypotheses_count, steps_count = machine_places(machine) * count;
-    memset(ret_seal->steps, 0, steps_count);
+    const size_t count = belief->hypotheses_count;
+    uint8_t steps[MEMBERS_MAX * TRACK_HYPOTHESES_MAX];
+    memset(steps, 0, machine_places(machine) * count);
     belief->heads = machine->setting.context.heads;
     belief->items = row->reports;
     belief->top = belief->contributors = 0;
     for (uint32_t i = 0; i < row->reports && has_quorum; i++) {
         const uint32_t member = row_ballot(row, i).member;
         if (machine_weight(machine, member) == 0) continue;
-        memcpy(ret_seal->steps + member * count, row_steps(row, i), count);
+        memcpy(steps + member * count, row_steps(row, i), count);
         belief->contributors++;
     }
     belief->reason = has_quorum ? REASON_TOO_MANY_WAITING : REASON_NO_QUORUM;
-    ret_seal->is_due = has_quorum && waiting_has_room(&machine->subjects.waiting, row->topic, steps_count);
+    const struct slice packed =
+        packed_steps_of(steps, machine_places(machine), belief->hypotheses_count, ret_seal->packed);
+    ret_seal->is_due = has_quorum && waiting_has_room(&machine->subjects.waiting, row->topic, packed.bytes);
     if (!ret_seal->is_due) return false;
     ret_seal->one = (struct waiting_question){.id = belief->question,
                                               .is_drawn = terms->check_one_in == 1,
                                               .time_s = tracks_now_s(machine, row->topic),
-                                              .steps = slice_of(ret_seal->steps, steps_count),
+                                              .steps = packed,
                                               .topic = row->topic};
-    const struct track_evidence evidence = tracks_evidence(machine, ret_seal->steps, machine_places(machine));
+    const struct track_evidence evidence = tracks_evidence(machine, steps, machine_places(machine));
     belief->reason = track_judge(&topic->tracked.track, &evidence, terms->waiting_max,
                                  topic->docket.sealed.number + 1, &ret_seal->one.question);
     if (belief->reason == REASON_NONE) belief->top = ret_seal->one.question.call;
@@ -179,13 +182,14 @@ enum status tracks_check(const struct machine *machine, uint32_t member, const s
 /* A report teaches only while its author has its place and any weight. */
 static void tracks_teach(struct machine *machine, struct waiting_question *one, uint32_t answer) {
     struct topic_track *tracked = &machine->topics.slots[one->topic].tracked;
-    const size_t count = tracked->track.record.hypotheses_count, places = one->steps.bytes / count;
+    const uint32_t count = tracked->track.record.hypotheses_count,
+                   places = packed_steps_places(one->steps.bytes, count);
     uint8_t steps[MEMBERS_MAX * TRACK_HYPOTHESES_MAX];
-    memcpy(steps, one->steps.data, one->steps.bytes);
+    packed_steps_unpack(one->steps, count, steps);
     for (uint32_t m = 0; m < places; m++)
         if (machine_weight(machine, m) == 0 || one->question.number <= tracked->joined[m])
-            memset(steps + m * count, 0, count);
-    const struct track_evidence evidence = tracks_evidence(machine, steps, (uint32_t)places);
+            memset(steps + (size_t)m * count, 0, count);
+    const struct track_evidence evidence = tracks_evidence(machine, steps, places);
     track_answer(&tracked->track, &evidence, &one->question, answer, machine->setting.now_us);
 }
 
@@ -208,18 +212,19 @@ enum status tracks_execute(struct machine *machine, uint32_t member, const struc
 /* An overdue verdict goes to the end of the queue, so that it holds no old page. Without any room there, it is forfeited. */
 static void tracks_retire_first(struct machine *machine, struct waiting_question *one) {
     struct waiting *waiting = &machine->subjects.waiting;
-    uint8_t steps[MEMBERS_MAX * TRACK_HYPOTHESES_MAX];
-    const size_t steps_count = machine_places(machine) * (size_t)tracks_terms(machine, one->topic)->hypotheses_count;
+    uint8_t steps[PACKED_STEPS_BYTES_MAX];
+    const size_t steps_bytes =
+        packed_steps_bytes(machine_places(machine), tracks_terms(machine, one->topic)->hypotheses_count);
     const bool stays = !PLANTED_BUG(OVERDUE_ANSWER_IS_FREE) && waiting_is_awaited(one) &&
                        track_expire(tracks_of(machine, one->topic), &one->question);
     if (stays) {
-        memset(steps, 0, steps_count);
+        memset(steps, 0, steps_bytes);
         memcpy(steps, one->steps.data, one->steps.bytes);
-        one->steps = slice_of(steps, steps_count);
+        one->steps = slice_of(steps, steps_bytes);
         one->time_s = tracks_now_s(machine, one->topic);
     }
     waiting_pop(waiting, one->topic);
-    if (stays && waiting_has_room(waiting, one->topic, steps_count))
+    if (stays && waiting_has_room(waiting, one->topic, steps_bytes))
         waiting_push(waiting, one);
     else if (stays)
         tracks_teach(machine, one, TRACK_UNKNOWN);
@@ -290,9 +295,13 @@ void tracks_save(const struct machine *machine, struct outlet *outlet) {
 static bool tracks_entry_valid(const struct machine *machine, const struct waiting_question *one) {
     const struct track_question *question = &one->question;
     const uint32_t count = tracks_terms(machine, one->topic)->hypotheses_count;
-    if (one->steps.bytes % count != 0 || one->steps.bytes / count > machine_places(machine)) return false;
-    for (size_t i = 0; i < one->steps.bytes; i++)
-        if (one->steps.data[i] > TRACK_STEPS_MAX) return false;
+    const uint32_t places = packed_steps_places(one->steps.bytes, count);
+    uint8_t steps[MEMBERS_MAX * TRACK_HYPOTHESES_MAX], again[PACKED_STEPS_BYTES_MAX];
+    if (places > machine_places(machine)) return false;
+    packed_steps_unpack(one->steps, count, steps);
+    if (!slice_equal(packed_steps_of(steps, places, count, again), one->steps)) return false;
+    for (size_t i = 0; i < (size_t)places * count; i++)
+        if (steps[i] > TRACK_STEPS_MAX) return false;
     if (question->call >= count && (question->call != TRACK_NONE || question->is_verdict)) return false;
     if (question->answer >= count && (question->answer < TRACK_NONE || question->answer > TRACK_PASSED_OVER))
         return false;

@@ -5,6 +5,7 @@
 #ifndef MACHINE_TRACKS_H
 #define MACHINE_TRACKS_H
 
+#include "machine/questions/packed_steps.h"
 #include "machine/questions/track_reads.h"
 #include "machine/row.h"
 #include "wire/juries/docket.h"
@@ -34,7 +35,7 @@ uint64_t tracks_next_due_us(struct machine *machine);
 struct track_seal {
     bool is_due;
     struct waiting_question one;
-    uint8_t steps[MEMBERS_MAX * TRACK_HYPOTHESES_MAX];
+    uint8_t packed[PACKED_STEPS_BYTES_MAX];
 };
 /* As juries_judge. */
 bool tracks_judge(const struct machine *machine, const struct row *row, bool has_quorum, struct record_belief *belief,

@@ -28,13 +28,13 @@ static uint32_t waiting_link(uint32_t page, uint32_t i) { return (page - 1) * WA
 static uint32_t waiting_page_of(uint32_t link) { return (link - 1) / WAITING_PAGE_ENTRIES_MAX + 1; }
 static uint32_t waiting_index_of(uint32_t link) { return (link - 1) % WAITING_PAGE_ENTRIES_MAX; }
 
-static uint32_t waiting_capacity(size_t steps_count) {
-    return (uint32_t)(SNAPSHOT_CHUNK_BYTES / (WAITING_STEPS_AT + steps_count));
+static uint32_t waiting_capacity(size_t steps_bytes) {
+    return (uint32_t)(SNAPSHOT_CHUNK_BYTES / (WAITING_STEPS_AT + steps_bytes));
 }
 
 static uint8_t *waiting_entry(const struct waiting *waiting, uint32_t link) {
     const uint32_t page = waiting_page_of(link);
-    const size_t stride = WAITING_STEPS_AT + waiting_page_at(waiting, page)->steps_count;
+    const size_t stride = WAITING_STEPS_AT + waiting_page_at(waiting, page)->steps_bytes;
     return waiting->bytes + (size_t)(page - 1) * SNAPSHOT_CHUNK_BYTES + waiting_index_of(link) * stride;
 }
 
@@ -57,7 +57,7 @@ static void waiting_unpack(const struct waiting *waiting, uint32_t link, struct 
                                                       .is_overdue = (state & WAITING_IS_OVERDUE) != 0},
                                          .is_drawn = (state & WAITING_IS_DRAWN) != 0,
                                          .time_s = time_s,
-                                         .steps = slice_of(entry + WAITING_STEPS_AT, page->steps_count),
+                                         .steps = slice_of(entry + WAITING_STEPS_AT, page->steps_bytes),
                                          .topic = page->topic,
                                          .link = link};
 }
@@ -116,12 +116,12 @@ void waiting_move(struct waiting *waiting, struct arena *arena, uint64_t budget,
 }
 
 /* Returns the page's bytes, which are undefined. */
-static uint8_t *waiting_append_page(struct waiting *waiting, uint32_t topic, size_t steps_count) {
+static uint8_t *waiting_append_page(struct waiting *waiting, uint32_t topic, size_t steps_bytes) {
     struct waiting_line *queue = &waiting->queues[topic];
     CHECK(waiting->pages_count < waiting->pages_max);
     const uint32_t page = waiting->free > 0 ? waiting->free : ++waiting->pages_touched;
     if (waiting->free > 0) waiting->free = waiting_page_at(waiting, page)->next;
-    *waiting_page_at(waiting, page) = (struct waiting_page){.topic = topic, .steps_count = (uint32_t)steps_count};
+    *waiting_page_at(waiting, page) = (struct waiting_page){.topic = topic, .steps_bytes = (uint32_t)steps_bytes};
     *(queue->tail > 0 ? &waiting_page_at(waiting, queue->tail)->next : &queue->head) = page;
     queue->tail = page;
     queue->pages_count++;
@@ -178,14 +178,14 @@ bool waiting_is_tight(const struct waiting *waiting) {
     return waiting->pages_count + WAITING_PAGES_SPARE > waiting->pages_max;
 }
 
-static bool waiting_tail_fits(const struct waiting *waiting, uint32_t topic, size_t steps_count) {
+static bool waiting_tail_fits(const struct waiting *waiting, uint32_t topic, size_t steps_bytes) {
     if (waiting->queues[topic].tail == 0) return false;
     const struct waiting_page *tail = waiting_page_at(waiting, waiting->queues[topic].tail);
-    return tail->steps_count == steps_count && tail->count < waiting_capacity(steps_count);
+    return tail->steps_bytes == steps_bytes && tail->count < waiting_capacity(steps_bytes);
 }
 
-bool waiting_has_room(const struct waiting *waiting, uint32_t topic, size_t steps_count) {
-    return waiting->pages_count < waiting->pages_max || waiting_tail_fits(waiting, topic, steps_count);
+bool waiting_has_room(const struct waiting *waiting, uint32_t topic, size_t steps_bytes) {
+    return waiting->pages_count < waiting->pages_max || waiting_tail_fits(waiting, topic, steps_bytes);
 }
 
 /* Takes in the entry that follows the last one of the topic's last page. */
@@ -246,7 +246,7 @@ void waiting_save(const struct waiting *waiting, uint32_t topic, struct outlet *
     outlet_put_u32(outlet, waiting->queues[topic].pages_count);
     for (uint32_t page = waiting->queues[topic].head; page > 0; page = waiting_page_at(waiting, page)->next) {
         const struct waiting_page *head = waiting_page_at(waiting, page);
-        outlet_put_u32(outlet, head->steps_count);
+        outlet_put_u32(outlet, head->steps_bytes);
         outlet_put_u32(outlet, head->count);
         outlet_put_u32(outlet, head->first);
     }
@@ -271,15 +271,15 @@ void waiting_each_page(struct waiting *waiting, const struct pages_visitor *visi
 
 static enum status waiting_load_page(struct waiting *waiting, uint32_t topic, struct reader *reader,
                                      struct reader *pages) {
-    uint32_t steps_count, count, first;
+    uint32_t steps_bytes, count, first;
     struct waiting_question twin;
     struct slice bytes;
-    TRY(reader_u32_to(reader, MEMBERS_MAX * TRACK_HYPOTHESES_MAX, &steps_count));
-    TRY(reader_u32_to(reader, waiting_capacity(steps_count), &count));
+    TRY(reader_u32_to(reader, MEMBERS_MAX * TRACK_HYPOTHESES_MAX, &steps_bytes));
+    TRY(reader_u32_to(reader, waiting_capacity(steps_bytes), &count));
     TRY(reader_u32(reader, &first));
-    if (steps_count < HYPOTHESES_MIN || first >= count) return STATUS_BAD_VALUE;
+    if (steps_bytes < HYPOTHESES_MIN || first >= count) return STATUS_BAD_VALUE;
     TRY(reader_take(pages, SNAPSHOT_CHUNK_BYTES, &bytes));
-    memcpy(waiting_append_page(waiting, topic, steps_count), bytes.data, bytes.bytes);
+    memcpy(waiting_append_page(waiting, topic, steps_bytes), bytes.data, bytes.bytes);
     const uint32_t page = waiting->queues[topic].tail;
     struct waiting_page *head = waiting_page_at(waiting, page);
     for (head->count = head->first = first; head->count < count; waiting_admit(waiting, topic))

@@ -1,6 +1,6 @@
 /* The sealed questions that a checker may still answer or correct: one queue for each topic, in pages that are chunks of a snapshot.
  *
- *     entry  id, the number's low 32 bits, seconds since the record began (4 bytes), state (2 bytes), a byte for each place and hypothesis
+ *     entry  id, the number's low 32 bits, seconds since the record began (4 bytes), state (2 bytes), packed steps
  *
  * The pages have memory of their own, a quarter as large as the budget, so a checker who vanishes takes no room from anybody's reports.
  * Invariant: no id is in the queues twice. Where a page lies in memory is no part of the state. */
@@ -15,7 +15,7 @@
 struct waiting_page {
     uint32_t next; /* in its queue, or among the free ones */
     uint32_t topic;
-    uint32_t steps_count;  /* of each entry */
+    uint32_t steps_bytes;  /* of each entry */
     uint32_t first, count; /* entries before the first have left */
     /* These follow from the entries. */
     uint32_t undrawn;
@@ -45,7 +45,7 @@ struct waiting_question {
     struct track_question question; /* with only the low 32 bits of its number */
     bool is_drawn;                  /* the checker's draw is published, or is not needed */
     uint32_t time_s;
-    struct slice steps; /* borrowed until the queues change */
+    struct slice steps; /* packed (machine/questions/packed_steps.h), and borrowed until the queues change */
     uint32_t topic;
     uint32_t link; /* where it is stored; 0 comes before all */
 };
@@ -66,7 +66,7 @@ bool waiting_first_at_stake(struct waiting *waiting, uint32_t topic, struct wait
 
 /* Whether few pages are free, so that old entries should leave early. */
 bool waiting_is_tight(const struct waiting *waiting);
-bool waiting_has_room(const struct waiting *waiting, uint32_t topic, size_t steps_count);
+bool waiting_has_room(const struct waiting *waiting, uint32_t topic, size_t steps_bytes);
 /* There must be room (checked). */
 void waiting_push(struct waiting *waiting, const struct waiting_question *one);
 /* Stores the question and the draw of an entry that was read. */
