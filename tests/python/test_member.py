@@ -1,5 +1,6 @@
 """The client against a real group of four."""
 
+import functools
 import hashlib
 import math
 import os
@@ -25,10 +26,11 @@ class Client(unittest.TestCase):
 
     def test_a_standing_verdict_is_announced_certified_and_turns(self) -> None:
         question = self.ask(subject="Shop.EXAMPLE.", standing=True, lifetime=timedelta(days=1))
-        again = members[1].ask(
-            "Other words", ["yes", "no"], evidence="own", subject="shop.example", standing=True, lifetime=86400
+        again = functools.partial(
+            members[1].ask, hypotheses=["yes", "no"], evidence="own", subject="shop.example", lifetime=86400
         )
-        self.assertEqual(again, question)
+        self.assertEqual(again(self.id()), question)
+        self.assertRaisesRegex(Refused, "another title", again, "Other words")
         with first.events("verdict", question=question, timeout=HANG_SECONDS) as events:
             for probability, outcome in ((0.99, "yes"), ("0.01", "no")):
                 for member in members:

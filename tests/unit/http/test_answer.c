@@ -92,7 +92,9 @@ static void read_twice_then_the_same_bytes(void **state) {
     struct client_answer second = get(target);
     struct client_answer fresh = get(local);
     assert_string_equal(first.body, second.body);
-    assert_string_equal(first.body, fresh.body);
+    const size_t common = strlen(first.body) - strlen("}\n");
+    assert_memory_equal(first.body, fresh.body, common);
+    assert_string_equal(fresh.body + common, ", \"asked_here\": true}\n");
     client_free(&first);
     client_free(&second);
     client_free(&fresh);
