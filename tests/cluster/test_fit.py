@@ -23,6 +23,7 @@ from cluster import Cluster
 
 BINARY = os.environ.get("CREDIMUS", "build/credimus")
 SPLITS, FITTED = 20, 100
+BOLD = "--min-support", "1"  # a verdict is then a plain sum of the strengths
 Row = dict[str, str]
 
 
@@ -56,14 +57,14 @@ def made_up(count: int) -> list[Row]:
 
 def the_report_finds_the_copy_and_the_guesser(folder: Path) -> None:
     votes = save(folder / "votes.csv", made_up(400))
-    report = report_of(votes, "--max-share", "1", "-o", folder / "terms.json")
+    report = report_of(votes, "--max-share", "1", "-o", folder / "terms.json", *BOLD)
     good, fair, copy, guess = (judge["strength"] for judge in report["judges"])
     assert 1.7 < good < 2.7 and abs(fair - copy) < 0.01 and 0.7 < fair + copy < 1.5 and guess < 0.3, report["judges"]
     assert report["errors"]["pairs"][0]["judges"] == ["m1", "m2"], report["errors"]
     assert report["jury"]["observed"] > report["majority"]["observed"], report
     assert json.loads((folder / "terms.json").read_text()) == report["terms"]
     assert max(judge["share"] for judge in report_of(votes)["judges"]) < 0.401
-    shown, record = fit(votes, "--max-share", "1"), report["terms"]["track_record"]
+    shown, record = fit(votes, "--max-share", "1", *BOLD), report["terms"]["track_record"]
     assert f"of {record['verdicts']} such verdicts, {record['right']} were right" in shown and "●" in shown, shown
 
 
@@ -94,7 +95,7 @@ def a_minority_never_holds_half_by_default(folder: Path) -> None:
 def support_keeps_a_minority_from_making_verdicts(folder: Path) -> None:
     rows = judged([0.93, 0.92, 0.74, 0.72, 0.7, 0.7, 0.68, 0.68], ["pass", "fail"] * 100)
     votes = save(folder / "votes.csv", rows)
-    usual, careful = report_of(votes), report_of(votes, "--min-support", "auto")
+    usual, careful = report_of(votes, *BOLD), report_of(votes)
     assert (usual["terms"]["min_support"], careful["terms"]["min_support"]) == (1, 3)
     without, chosen = usual["by_min_support"]
     assert careful["by_min_support"] == [without, chosen] and chosen["decided"] == careful["jury"]["decided"]
@@ -107,7 +108,7 @@ def support_keeps_a_minority_from_making_verdicts(folder: Path) -> None:
 
 
 def a_jury_without_skill_is_named(folder: Path) -> None:
-    report = report_of(save(folder / "votes.csv", judged([0.78] * 4, (["pass"] + ["fail"] * 15) * 25)))
+    report = report_of(save(folder / "votes.csv", judged([0.78] * 4, (["pass"] + ["fail"] * 15) * 25)), *BOLD)
     assert 'no better than always saying "fail"' in report["warnings"][0], report["warnings"]
     assert "nearly of one class" in report["warnings"][1], report["warnings"]
     assert report_of(save(folder / "votes.csv", made_up(200)))["warnings"] == []
@@ -115,7 +116,7 @@ def a_jury_without_skill_is_named(folder: Path) -> None:
 
 def combine_decides_by_fitted_terms(folder: Path) -> None:
     rows, path = made_up(140), folder / "terms.json"
-    terms = report_of(save(folder / "known.csv", rows[:FITTED]), "-o", path)["terms"]
+    terms = report_of(save(folder / "known.csv", rows[:FITTED]), "-o", path, *BOLD)["terms"]
     command = [BINARY, "combine", str(folder / "new.csv"), "--terms", str(path)]
     save(folder / "new.csv", rows[FITTED:])
     done = subprocess.run(command, capture_output=True, text=True, check=True)
@@ -167,7 +168,7 @@ def verdict_of(terms: dict[str, Any], votes: list[str]) -> str | None:
 
 
 def twenty_splits_of_real_judges(votes: Path, count: int) -> None:
-    splits = [(votes, "--hold-out", count - FITTED, "--seed", seed) for seed in range(1, SPLITS + 1)]
+    splits = [(votes, "--hold-out", count - FITTED, "--seed", seed, *BOLD) for seed in range(1, SPLITS + 1)]
     usual = [report_of(*split) for split in splits]
     rules = {"fitted": [report["jury"] for report in usual]}
     for options in "--max-share 0.4", "--max-share 1", "--decide-at 1.1":
@@ -190,7 +191,7 @@ def twenty_splits_of_real_judges(votes: Path, count: int) -> None:
 def through_a_group(folder: Path, known: list[Row], unseen: list[Row], judges: list[str]) -> None:
     """The group's verdicts are those of a plain sum of the strengths, and carry the track record."""
     path, names = folder / "terms.json", [f"--member={judge}=m{m}" for m, judge in enumerate(judges)]
-    report = report_of(save(folder / "known.csv", known), "-o", path, *names)
+    report = report_of(save(folder / "known.csv", known), "-o", path, *names, *BOLD)
     terms = report["terms"]
     record = f"Measured accuracy: of {terms['track_record']['verdicts']} such verdicts"
     with Cluster(len(judges)) as cluster:

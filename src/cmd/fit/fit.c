@@ -51,8 +51,7 @@ static const struct option_spec options[] = {
      "the most that one member has of all strength, up to 1 (default: under a third hold under half)", 0},
     {"decide-at", "NATS", "the lead needed for a verdict (default 0.1)", 0},
     {"min-support", "N|auto",
-     "a verdict must hold without the votes of any N - 1 members; auto: of any that are under a third (default 1)",
-     0},
+     "a verdict must hold without the votes of any N - 1 members; auto: of any that are under a third (default)", 0},
     {"min-contributors", "N", "the votes needed for a verdict (default: three quarters of the judges)", 0},
     {"hold-out", "N", "count the track record on this many answers, and fit on the rest (default: cross-validate)",
      0},
@@ -83,7 +82,7 @@ static int fit_take_decimal(const struct invocation *invocation, uint32_t option
 
 /* `auto` is 0 until the judges are counted. */
 static int fit_take_support(const struct invocation *invocation, uint32_t *ret_support) {
-    const char *text = option_text(invocation, OPTION_MIN_SUPPORT, "1");
+    const char *text = option_text(invocation, OPTION_MIN_SUPPORT, "auto");
     uint64_t support = 0;
     if (strcmp(text, "auto") != 0 && !scan_only(slice_of_text(text), SCAN_DIGITS))
         return command_misuse(invocation, "--min-support takes auto or a number of judges, not \"%s\"", text);
