@@ -49,7 +49,6 @@ from ._errors import (
 )
 from ._events import Event, Events
 from ._evidence import Evidence
-from ._figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFigures, TableClass, TableFigures
 from ._follow import Follower, Update, follow
 from ._library import version as _version
 from ._logged import Clock, LoggedReport, Tip, verify_report
@@ -60,6 +59,7 @@ from ._sample import Sample, ToReview
 from ._sightings import Refusal, Reported
 from ._spot_check import SpotCheck
 from ._spot_checked import SpotCase, SpotChecked, Weighed
+from ._spot_figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFigures, TableClass, TableFigures
 from ._stations import Answered, RefusedAnswer, Result
 from ._table import Caseload, CertifiedJuror, CertifiedTable, verify_table
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic

@@ -9,8 +9,8 @@ import msgspec
 
 from ._arrays import Rows
 from ._connection import FilePath
-from ._figures import Figures
 from ._sample import REVIEW_MARK, Sample, ToReview, frame_of, save_html
+from ._spot_figures import Figures
 
 DECIDED, UNSURE, UNBACKED, CHECKED, LEFT_OUT, REVIEWED = range(6)
 _Status = Literal["decided", "undecided", "checked", "left out", "reviewed"]

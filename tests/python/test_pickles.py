@@ -5,6 +5,7 @@ An attribute that is added to such a class needs a default in the class's body.
 
 import dataclasses
 import pickle
+import re
 import shutil
 import subprocess
 import sys
@@ -16,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pandas as pd
+from msgspec.structs import astuple
 
 import credimus
 import skips
@@ -33,7 +35,7 @@ ones = [[min(max(dice.gauss(0.3 + 0.4 * it, 0.15), 0.01), 0.99) for it in truth]
 scores, features = [[[1 - p, p] for p in model] for model in ones], list(zip(*ones))
 check = credimus.SpotCheck(scores)
 sample = check.draw(200, seed=1)
-table = check.decide(sample, [truth[i] for i in sample.cases], one_in=10)
+table = check.decide(sample, [truth[i] for i in sample.cases], one_in=20)
 calibration = credimus.Calibration(scores[0], truth)
 ballots = calibration.ballots(scores[1])
 members = [(name, LogisticRegression()) for name in "abc"]
@@ -52,6 +54,9 @@ def stored_by(commit: str) -> dict[str, Any] | None:
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run(["tar", "x", "-C", folder], input=source.stdout, check=True)
         shutil.copy(Path(credimus.__file__).with_name("libcredimus.so"), f"{folder}/credimus")
+        if (figures := Path(folder, "credimus", "_figures.py")).exists():  # The library has dropped these fields.
+            gone = r"    (found: int\n.*?recall: float \| None|error_rate: float \| None)\n"
+            figures.write_text(re.sub(gone, "", figures.read_text(), flags=re.DOTALL))
         program = PROGRAM + "import pickle, sys; pickle.dump(kept, sys.stdout.buffer)"
         return pickle.loads(subprocess.check_output([sys.executable, "-Bc", program], cwd=folder))
 
@@ -77,7 +82,7 @@ class Stored(unittest.TestCase):
             with self.subTest(release):
                 self.assertEqual(list(lacking(old, TODAY["kept"])), [])
                 check, sample = old["check"], old["sample"]
-                table = check.decide(sample, [truth[i] for i in sample.cases], one_in=10)
+                table = check.decide(sample, [truth[i] for i in sample.cases], one_in=20)
                 self.assertEqual(list(table), list(old["table"]))
                 self.assertEqual(check.draw(200, seed=1), sample)
                 self.assertEqual(len(check.run("auto", lambda cases: [truth[i] for i in cases])), len(truth))
@@ -99,6 +104,16 @@ class Stored(unittest.TestCase):
         with self.assertWarnsRegex(UserWarning, "count for those classes"):
             credimus.SpotCheck(models[:2], [0, 1])
 
+    def test_pickled_figures_lose_only_their_misleading_fields(self) -> None:
+        def pickled(name: str, *fields: object) -> object:
+            return pickle.loads(b"ccredimus._figures\n%s\n%sR." % (name.encode(), pickle.dumps(fields, 0)[:-1]))
+
+        now = TODAY["table"].figures
+        fields, (*counts, share) = astuple(now), astuple(now.classes[0])
+        self.assertEqual(pickled("ClassFigures", *counts, 9, 1, 2, 0.9, 0.75, share), now.classes[0])
+        self.assertEqual(pickled("Figures", *fields[:6], 0.06, *fields[6:]), now)
+        self.assertNotIn(b"error_rate\"", TODAY["table"]._json)
+
     def test_a_sample_comes_back_as_a_workbook(self) -> None:
         check, sample, truth = TODAY["check"], TODAY["sample"], TODAY["truth"]
         path = Path(self.enterContext(tempfile.TemporaryDirectory()), "sample.xlsx")
@@ -106,7 +121,7 @@ class Stored(unittest.TestCase):
         self.assertFalse(path.exists())
         rows = [["subject", "truth", "draw"], *([i, truth[i], sample.draw] for i in sample.cases)]
         path.write_bytes(workbook(rows))
-        self.assertEqual(list(check.decide(path, one_in=10)), list(TODAY["table"]))
+        self.assertEqual(list(check.decide(path, one_in=20)), list(TODAY["table"]))
         self.assertRaises(FileExistsError, sample.save, shutil.copy(path, path.with_suffix(".csv")))
         for data, cause in (
             (workbook(rows, rows), "2 filled sheets"),

@@ -41,7 +41,6 @@ class Record:
         now, wrong = figures.table, (labels >= 0) & (labels != truth)
         self.limit("wrong labels", now.wrong_at_most, wrong.sum(), figures.confidence, -1)
         self.limit("finished accuracy", now.finished_accuracy_at_least, 1 - wrong.mean(), figures.confidence, 1)
-        self.pairs["released error_rate"].append((figures.error_rate or 0, wrong.sum() / max(table.decided, 1)))
         for c, it in enumerate(now.classes):
             own = truth == c
             self.limit(f"wrong labels of {it.name}", it.wrong_at_most, wrong[labels == c].sum(), figures.confidence, -1)
@@ -77,13 +76,13 @@ class ManyDraws(unittest.TestCase):
 
     def verify(self, title: str, record: Record) -> None:
         moves = record.correlations()
-        old, worst = moves.pop("released error_rate"), min(moves, key=moves.get)
+        worst = min(moves, key=moves.get)
         kinds = defaultdict[str, list[float]](list)
         for (name, _), held in record.held.items():
             kinds[name.split(" of ")[0]].append(np.mean(held))
         print(
             f"{title}: held at least", ", ".join(f"{name} {min(it):.1%}" for name, it in kinds.items()),
-            f"| lowest correlation {moves[worst]:.2f} ({worst}); that of error_rate {old:.2f} | shares are off by",
+            f"| lowest correlation {moves[worst]:.2f} ({worst}) | shares are off by",
             ", ".join(f"{100 * np.mean(it):.2f} points by the {name}" for name, it in record.misses.items()),
         )  # fmt: skip
         for (name, confidence), held in record.held.items():

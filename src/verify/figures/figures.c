@@ -40,7 +40,6 @@ static void figures_count_sample(struct figures *figures) {
         if (verdict < 0) continue;
         class->found += verdict == truth;
         class->missed += verdict != truth;
-        figures->classes[verdict].named++;
         figures->tested_verdicts++;
         figures->tested_wrong += verdict != truth;
     }

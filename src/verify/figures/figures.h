@@ -25,7 +25,7 @@ struct figures_class {
         answers; /* its labels are people's answers, and the verdicts that nobody has reviewed */
     /* In the sample's second half: what its cases would get, and how many cases would get it as their verdict. That half has set the
      * threshold, so its mistakes say nothing of the table's, and are shown to nobody but released programs. */
-    uint32_t found, missed, undecided, named;
+    uint32_t found, missed, undecided;
     struct figures_share share; /* by the sample alone */
 };
 

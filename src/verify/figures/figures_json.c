@@ -35,11 +35,8 @@ static void figures_json_class(struct prose *prose, const struct figures *figure
     if (share.estimate >= 0 && share.estimate < least) share.estimate = least;
     if (share.low < least) share.low = least;
     if (share.high < least) share.high = least;
-    prose_put(prose, "{'name':'%s','verdicts':%d,'labels':%d,'found':%d,'missed':%d,'undecided':%d,",
-              figures->check->votes->classes[c], (int)class->verdicts, (int)class->labels, (int)class->found,
-              (int)class->missed, (int)class->undecided);
-    figures_json_ratio(prose, "precision", class->found, class->named);
-    figures_json_ratio(prose, "recall", class->found, class->found + class->missed + class->undecided);
+    prose_put(prose, "{'name':'%s','verdicts':%d,'labels':%d,", figures->check->votes->classes[c],
+              (int)class->verdicts, (int)class->labels);
     figures_json_range(prose, "share", share);
     prose_put(prose, "}");
 }
@@ -69,7 +66,6 @@ void figures_put_json(struct prose *prose, const struct figures *figures) {
               (int)figures->check->cases, (int)figures->labelled, (int)figures->blanks, (int)figures->reviewed,
               (int)figures->corrected);
     figures_json_ratio(prose, "coverage", figures->verdicts, figures->unchecked);
-    figures_json_ratio(prose, "error_rate", figures->tested_wrong, figures->tested_verdicts);
     prose_put(prose, "'error_rate_at_most':%.6f,'accuracy_at_least':%.6f,'confidence':%d,'curve':[",
               figures_up(figures_ratio(report->wrong_at_most, figures->verdicts), FIGURES_JSON_STEPS),
               figures_down(figures_least_accuracy(figures), FIGURES_JSON_STEPS), (int)report->confidence);

@@ -246,9 +246,6 @@ static void spot_report_figures(struct spot_outputs *outputs, json_t *report) {
     json_t *warnings = spot_parse_figures(outputs, figures_put_warnings);
     MUST(json_array_extend(outputs->session->warnings, warnings));
     json_decref(warnings);
-    MUST(json_object_set_new(
-        json_object_get(report, "second_half"), "answered",
-        json_pack("{s:i, s:i}", "decided", (int)figures->tested_verdicts, "wrong", (int)figures->tested_wrong)));
     MUST(json_object_set_new(report, "table",
                              json_pack("{s:i, s:i, s:f}", "no_class", (int)figures->classless, "wrong_at_most",
                                        (int)figures_most_wrong(figures), "finished_accuracy_at_least",
@@ -273,11 +270,9 @@ json_t *spot_report_verdicts(struct spot_outputs *outputs) {
                   outputs->sample->terms.confidence > 0 ? json_integer(outputs->sample->terms.confidence) : NULL,
                   "upper_limit", "wrong", (int)found->wrong_at_most, "confidence", (int)found->confidence)));
     MUST(json_object_update_new(
-        report, json_pack("{s:{s:i, s:i, s:i}, s:o, s:o, s:o, s:o}", "second_half", "cases", (int)found->tested,
-                          "decided", (int)found->tested_decided, "wrong", (int)found->tested_wrong, "blank",
-                          spot_list_lacking(outputs->answers, false, NULL), "unknown",
-                          spot_list_lacking(outputs->answers, true, NULL), "members", spot_list_members(outputs),
-                          "reasons", spot_find_reasons(outputs))));
+        report, json_pack("{s:o, s:o, s:o, s:o}", "blank", spot_list_lacking(outputs->answers, false, NULL),
+                          "unknown", spot_list_lacking(outputs->answers, true, NULL), "members",
+                          spot_list_members(outputs), "reasons", spot_find_reasons(outputs))));
     spot_report_figures(outputs, report);
     if (outputs->votes->minutes.jury != NULL)
         MUST(json_object_set_new(report, "jury", spot_judge_jury(outputs->answers)));
