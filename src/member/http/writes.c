@@ -30,6 +30,8 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
         {ITEM_TELL, STATUS_BAD_HASH, "content: it does not match the SHA-256 in the item before it"},
         {ITEM_TELL, STATUS_EXPIRED, "the report has ended already, or was observed more than a lifetime ago"},
         {ITEM_TELL, STATUS_NOT_ALLOWED, LATE_NEWCOMER},
+        {ITEM_TELL, STATUS_UNKNOWN_QUESTION,
+         "no such question; one that was just asked takes reports only once a quorum has ordered it"},
         {ITEM_TELL, STATUS_BAD_TYPE,
          "question: in a topic of questions, give the topic and the subject instead, and loglik by name"},
         {ITEM_RETRACT, STATUS_NOT_ALLOWED, "a vote or a reading of a series can't be retracted"},
