@@ -26,7 +26,7 @@ def time_page(binary: str, files: list[str], cases: int, folder: str) -> None:
     """In the advised sample, and then among the undecided cases."""
     texts, script = pathlib.Path(folder, "texts.csv"), pathlib.Path(__file__).with_name("spot_page.mjs")
     texts.write_text("id,text\n" + "".join(f"tx{i},Payment {i} went to a new account.\n" for i in range(cases + 1000)))
-    for step in ["--draw", "auto"], ["--sample", f"{folder}/filled.csv", "--one-in", "200"]:
+    for step in ["--draw", "auto"], ["--sample", f"{folder}/filled.csv", "--one-in", "200", "--other-terms"]:
         words = [*files, *step, "--show", texts, "-o", f"{folder}/{cases}{step[0]}.csv"]
         subprocess.run(["node", script, *words], env=os.environ | {"CREDIMUS": binary}, check=True)
 

@@ -1,5 +1,6 @@
 """Known answers say little about cases that have drifted. A random sample of the very cases at hand says enough."""
 
+import re
 import secrets
 import warnings
 from array import array
@@ -44,6 +45,23 @@ def _spelt(terms: _library.SpotTerms) -> str:
     """As a sample's column "terms" has them."""
     more = f" with {terms.confidence} % confidence" if terms.confidence else " by class" * terms.is_by_class
     return f"1 in {terms.one_in}{more}"
+
+
+def _terms_for(
+    drawn: str, one_in: int | None, confidence: int | None, by_class: bool, other_terms: bool
+) -> _library.SpotTerms:
+    """Those of the draw stand, since terms that are chosen with an eye on the result void the bound."""
+    if not (found := re.fullmatch(r"1 in (\d+)(?: with (\d+) % confidence|( by class))?", drawn)):
+        return _terms(20 if one_in is None else one_in, confidence, by_class)
+    if confidence is None and not by_class and not other_terms:
+        confidence, by_class = int(found[2]) if found[2] else None, bool(found[3])
+    terms = _terms(int(found[1]) if one_in is None else one_in, confidence, by_class)
+    if _spelt(terms) != drawn and not other_terms:
+        raise ValueError(
+            f"the sample was drawn for {drawn}, and terms that are chosen afterwards add errors; "
+            f"leave them out, or give other_terms=True to decide it at {_spelt(terms)}"
+        )
+    return terms
 
 
 class _Draw:
@@ -96,8 +114,7 @@ class _Draw:
         notes = []
         if self.sample._terms not in ("", _spelt(terms)):
             notes.append(f"The sample was drawn for {self.sample._terms}, and decided at {_spelt(terms)}.")
-            advice = "Give decide the terms of the draw; choosing others after seeing a result adds errors"
-            warnings.warn(f"{notes[0]} {advice}", stacklevel=3)
+            warnings.warn(f"{notes[0]} Choosing terms after seeing a result adds errors", stacklevel=3)
         decision = _library.SpotTable(address(fates), pointer(verdicts), pointer(report))
         described = self._describe(decision, reviews, name, notes)
         counts = list(report.rows)
@@ -279,8 +296,8 @@ class SpotCheck:
                 cases, drawn and undecided ones together.
             witnesses: How many members must name a case, and back its answer. Default: a third.
             seed: Only to repeat a draw. One that a member could guess voids the bound.
-            one_in: What you will give to `decide`, and so are `confidence` and `by_class`. "auto" depends on them, and
-                the sample remembers them.
+            one_in: The terms at which the sample will be decided, with `confidence` and `by_class`. "auto" depends on
+                them. Default: 20, or the most that the sample reaches.
 
         Raises:
             ValueError: The sample could not reach `one_in`.
@@ -301,9 +318,10 @@ class SpotCheck:
         sample: Sample | FilePath,
         truth: Iterable[object] | None = None,
         *,
-        one_in: int = 20,
+        one_in: int | None = None,
         confidence: int | None = None,
         by_class: bool = False,
+        other_terms: bool = False,
         reviewed: Iterable[object] | FilePath | None = None,
         name: str | None = None,
     ) -> SpotChecked:
@@ -313,9 +331,11 @@ class SpotCheck:
             sample: From `draw`, or its file, which `credimus spot-check` may have written.
             truth: Answers in the order of `Sample.subjects`, a mapping or Series by subject, or the filled frame of
                 `Sample.to_frame`. Default: the file's.
-            one_in: At most one unchecked case in so many may get a wrong verdict.
+            one_in: At most one unchecked case in so many may get a wrong verdict. Default: the sample's terms, which
+                include the next two, or else 20.
             confidence: A percentage. The bound then holds for this very table, in so many of 100 draws.
             by_class: Keep the bound within each true class.
+            other_terms: Decide at other terms than those of the draw. Choosing them by the result adds errors.
             reviewed: Answers outside the sample, also corrections of verdicts: a mapping or Series by subject, or the
                 filled frame or file of `SpotChecked.to_review`. A list has several people's. "(no class)" says
                 that none fits. They change no other row, no weight and no bound.
@@ -323,11 +343,10 @@ class SpotCheck:
 
         Raises:
             ValueError: The votes or the sample's rows have changed since the draw, or it is too small for these odds.
-                Or reviews contradict each other.
+                Or it was drawn for other terms, or reviews contradict each other.
 
         Warns:
-            UserWarning: Answers are blank, or no class. They count as mistakes. Or the sample was drawn for other
-                terms, or the report has a warning.
+            UserWarning: Answers are blank, or no class. They count as mistakes. Or the report has a warning.
         """
         source, stamp = sample if isinstance(sample, Sample) else Sheet(sample), _library.Stamp()
         call(library.credimus_stamp_read, text := source.draw.encode(), len(text), stamp)
@@ -340,7 +359,8 @@ class SpotCheck:
         else:
             subjects = list(map(text_of, source.subjects))
             truth = dict(zip(subjects, _in_order(truth, subjects), strict=True))
-        return draw.decide(truth, draw.reach(_terms(one_in, confidence, by_class)), name, reviewed)
+        terms = _terms_for(source._terms, one_in, confidence, by_class, other_terms)
+        return draw.decide(truth, draw.reach(terms), name, reviewed)
 
     def run(
         self,

@@ -233,7 +233,7 @@ class Outputs(unittest.TestCase):
     def test_a_spot_check_keeps_the_digits(self) -> None:
         for header, row in [("y_pred,confidence", "{label},{sure}"), ("probability", "{p}"), ("y_prob", "{p}")]:
             with self.subTest(header):
-                obey(f"spot-check {write('t.csv', header, row)} --draw 100 --seed 1 -o {header}.csv")
+                obey(f"spot-check {write('t.csv', header, row)} --draw 100 --seed 1 {CALIBRATED} -o {header}.csv")
                 head, *rows = csv.reader(Path(f"{header}.csv").read_text("utf-8-sig").splitlines())
                 meant = {c.id: str(int(c.p > 0.5)) for c in KNOWN}
                 filled = [head, *([name, meant[name], *own] for name, _, *own in rows)]

@@ -134,10 +134,15 @@ class Finishing(Batch):
             self.call(f"--draw 120 {options} -o s.csv")
             self.assertEqual({row[-1] for row in self.read("s.csv")}, {"terms", terms})
             self.assertNotIn("was drawn for", self.call(f"--sample s.csv --answers truth.csv {options}"))
-            said = self.call("--sample s.csv --answers truth.csv --report r.html")
-            self.assertRegex(
-                said, f"warning: s.csv was drawn for {terms}, but is now decided at 1 in 20. .* {options}\\."
-            )
+            meant, plain = (self.report(f"--sample s.csv --answers truth.csv {it} -o t.csv") for it in (options, ""))
+            for key in "one_in", "confidence", "by_class", "decided":
+                self.assertEqual(plain[key], meant[key])
+            other = "--sample s.csv --answers truth.csv --one-in 3"
+            self.assertIn("add --other-terms", self.call(f"{other} -o never.csv", 1))
+            self.assertFalse((self.folder / "never.csv").exists())
+            said = self.call(f"{other} --other-terms --report r.html")
+            self.assertIn(f"warning: s.csv was drawn for {terms}, but is now decided at 1 in 3.", said)
+            (self.folder / "t.csv").unlink()
             self.assertIn(f"drawn for {terms}", (self.folder / "r.html").read_text())
         head, *rows = self.filled()
         self.write("old.csv", [["terms", *head], *(["net 30", *row] for row in rows)])

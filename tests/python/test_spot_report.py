@@ -67,12 +67,16 @@ class Finishing(unittest.TestCase):
         sample = self.check.draw(one_in=10)
         sample.save(path := self.folder / "sample.csv")
         for source in pickle.loads(pickle.dumps(sample)), path:
+            self.assertEqual(self.check.decide(source, self.truth).one_in, 10)
+            for other in {"one_in": 20}, {"by_class": True}, {"confidence": 80}:
+                with self.assertRaisesRegex(ValueError, "drawn for 1 in 10, .*other_terms=True"):
+                    self.check.decide(source, self.truth, **other)
             with self.assertWarnsRegex(UserWarning, "drawn for 1 in 10, and decided at 1 in 20"):
-                table = self.check.decide(source, self.truth)
+                table = self.check.decide(source, self.truth, one_in=20, other_terms=True)
         self.assertNotIn("drawn for", self.check.decide(sample, self.truth, one_in=10)._repr_html_())
         odd, *rest = table.to_review().subjects
         sheets = [self.truth[rest[::2]], self.truth[rest[1::2]].to_dict(), {odd: "(no class)"}]
-        table = self.check.decide(sample, self.truth, reviewed=sheets)
+        table = self.check.decide(sample, self.truth, one_in=20, other_terms=True, reviewed=sheets)
         self.assertEqual((table.undecided, table.figures.table.no_class, table.figures.labelled), (0, 1, 899))
         self.assertEqual(table.to_frame().loc[odd].fillna("").tolist()[:2], ["reviewed", ""])
         self.assertEqual(

@@ -23,6 +23,7 @@ enum {
     SPOT_PORT,
     SPOT_INSIST,
     SPOT_ABANDON,
+    SPOT_OTHER_TERMS,
     SPOT_ONE_IN,
     /* The second step repeats all from here on. */
     SPOT_CONFIDENCE,

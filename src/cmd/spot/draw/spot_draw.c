@@ -77,18 +77,16 @@ static enum status spot_draw(struct spot_sample *sample) {
     return status == STATUS_OK ? STATUS_OK : importer_fail(importer, status, "%s", fault);
 }
 
-/* Terms that are chosen with an eye on the result void the bound, and those that were forgotten are not what the user wants. */
-static void spot_warn_of_terms(struct spot_sample *sample) {
+/* Whoever reads the report should know of --other-terms. */
+static void spot_note_terms(struct spot_sample *sample) {
     const struct credimus_spot_terms *drawn = &sample->sheet.terms;
-    char then[SAMPLE_TERMS_BYTES], now[SAMPLE_TERMS_BYTES], more[32] = "";
+    char then[SAMPLE_TERMS_BYTES], now[SAMPLE_TERMS_BYTES];
     sample_write_terms(drawn, then);
     sample_write_terms(&sample->terms, now);
     if (drawn->one_in == 0 || strcmp(then, now) == 0) return;
-    if (drawn->confidence > 0) (void)snprintf(more, sizeof more, " --confidence %u", drawn->confidence);
-    known_warn(
-        sample->session->warnings,
-        "%s was drawn for %s, but is now decided at %s. For its own terms, give --one-in %u%s. Choosing others after seeing a result adds errors",
-        sample->input.name, then, now, drawn->one_in, drawn->is_by_class ? " --by-class" : more);
+    known_warn(sample->session->warnings,
+               "%s was drawn for %s, but is now decided at %s. Choosing terms after seeing a result adds errors",
+               sample->input.name, then, now);
     spot_texts_add(&sample->session->notes,
                    json_sprintf("The sample was drawn for %s, and decided at %s.", then, now));
 }
@@ -138,7 +136,7 @@ enum status spot_draw_from_files(struct spot_sample *sample, struct spot_votes *
         if (reach >= ONE_IN_MIN && reach < sample->terms.one_in) sample->terms.one_in = reach;
     }
     if (sample->sheet.count == 0) sample->sheet.terms = sample->terms;
-    spot_warn_of_terms(sample);
+    spot_note_terms(sample);
     return spot_check_reach(sample, is_advised);
 }
 

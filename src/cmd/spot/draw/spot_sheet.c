@@ -11,6 +11,27 @@ enum status spot_adopt_sheet(const struct spot_sample *sample, struct sample_she
                          "%s has further columns, which the page would lose; keep a copy, and remove them", name);
 }
 
+/* Terms that are chosen with an eye on the result void the bound, so those of the draw stand. Older samples record none. */
+static enum status spot_adopt_terms(struct spot_sample *sample) {
+    const struct invocation *invocation = sample->session->run.invocation;
+    const struct credimus_spot_terms *drawn = &sample->sheet.terms;
+    char then[SAMPLE_TERMS_BYTES], now[SAMPLE_TERMS_BYTES];
+    if (drawn->one_in == 0) return STATUS_OK;
+    if (!option_given(invocation, SPOT_ONE_IN)) sample->terms.one_in = drawn->one_in;
+    if (option_given(invocation, SPOT_OTHER_TERMS)) return STATUS_OK;
+    if (!option_given(invocation, SPOT_CONFIDENCE) && !option_given(invocation, SPOT_BY_CLASS)) {
+        sample->terms.confidence = drawn->confidence;
+        sample->terms.is_by_class = drawn->is_by_class;
+    }
+    sample_write_terms(drawn, then);
+    sample_write_terms(&sample->terms, now);
+    if (strcmp(then, now) == 0) return STATUS_OK;
+    return importer_fail(
+        &sample->session->run.importer, STATUS_CONFLICT,
+        "%s was drawn for %s, and terms that are chosen afterwards add errors; leave them out, or add --other-terms to decide it at %s",
+        sample->input.name, then, now);
+}
+
 enum status spot_load_sample(struct spot_sample *sample) {
     const struct invocation *invocation = sample->session->run.invocation;
     struct importer *importer = &sample->session->run.importer;
@@ -32,6 +53,7 @@ enum status spot_load_sample(struct spot_sample *sample) {
     const enum status status = sample_read(sample->input.text, sample->input.bytes,
                                            is_of_group ? SAMPLE_OF_GROUP : SAMPLE_OF_FILES, &sample->sheet, &blame);
     if (status != STATUS_OK) return input_refuse(importer, sample->input.name, status, &blame, "");
+    if (!is_of_group) TRY(spot_adopt_terms(sample));
     if (typed.size > 0 && typed.size != sample->sheet.count)
         importer_note(importer,
                       "warning: %s has %u cases, and a sample can't grow or shrink, so --draw %u is passed over",
