@@ -30,6 +30,7 @@ class Ballots(Rows[Ballot]):
         answers: The place of each vote among the `hypotheses`; -1 abstains, and -2 could not be read.
         calibration: The one that made them.
         gaps: How far each vote leads the model's next class. Only a jury with checkers is told these.
+        drift: Set if the cases look unlike the known ones, so that these ballots have lost their odds.
     """
 
     hypotheses: tuple[str, ...]
@@ -38,6 +39,7 @@ class Ballots(Rows[Ballot]):
     calibration: "Calibration | None" = None
     _index: Any = None
     gaps: "array[float] | None" = None
+    drift: Doubt | None = None
 
     def __post_init__(self) -> None:
         if (self.answers.typecode, self.odds.typecode, len(self.answers)) != ("b", "I", len(self.odds)):
@@ -159,11 +161,16 @@ class Calibration(Reading):
         """How many known cases had the truth as their likeliest answer."""
         return sum(answer == truth for answer, truth in zip(self._known.answers, self._truths, strict=True))
 
-    def ballots(self, scores: Iterable[Any], *, confidence: Iterable[float] | None = None) -> Ballots:
-        """The ballots on new cases, given as the known ones were. A tie abstains."""
+    def ballots(
+        self, scores: Iterable[Any], *, confidence: Iterable[float] | None = None, despite_drift: bool = False
+    ) -> Ballots:
+        """The ballots on new cases, given as the known ones were. A tie abstains.
+
+        If the cases look unlike the known ones, all odds are 1, which decide nothing. `despite_drift` keeps them.
+        """
         output = Output(scores)
         self._check_alike(output, confidence)
-        return self._cast(self._guess(output, confidence), output.index)
+        return self._cast(self._guess(output, confidence), output.index, despite_drift)
 
     def doubts(self, members: int = 0, one_in: int = 0) -> list[Doubt]:
         """What speaks against these known answers: in such a jury, or by default in any."""
@@ -184,15 +191,17 @@ class Calibration(Reading):
             f"least {short[-1].against:.0f}{' of each class' * self.by_class}. Add known answers, or lower one_in"
         )
 
-    def _cast(self, guesses: Guesses, index: object = None) -> Ballots:
+    def _cast(self, guesses: Guesses, index: object = None, despite_drift: bool = False) -> Ballots:
         """The guesses share their answers with the ballots, so their ties then abstain too."""
         call(library.credimus_doubt_new, address(self._record), guesses.for_library(), drift := _library.Doubt())
-        if drift.code:
-            warnings.warn(doubt_of(drift, self.hypotheses), stacklevel=3)
+        if doubt := doubt_of(drift, self.hypotheses) if drift.code else None:
+            warnings.warn(doubt, stacklevel=3)
         odds = zeros("I", len(guesses.answers))
         cast = _library.Ballots(address(guesses.answers), address(odds))
         call(library.credimus_cast, address(self._record), guesses.for_library(), cast)
-        return Ballots(self.hypotheses, guesses.answers, odds, self, index, guesses.gaps)
+        if doubt := None if despite_drift else doubt:
+            odds = array("I", (it > 0 for it in odds))
+        return Ballots(self.hypotheses, guesses.answers, odds, self, index, guesses.gaps, doubt)
 
     def _calibrate(self) -> None:
         size = library.credimus_calibration_size(len(self._truths))

@@ -2,7 +2,8 @@
 
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import partial
 from itertools import islice
 
 import msgspec
@@ -27,14 +28,20 @@ PASSING = ("BUSY", "TOO_OFTEN", "HANDING_OVER")
 class Cast(Written, frozen=True):
     """What became of many ballots or reports. Nothing was sent on the `unreadable` subjects, so they can be mended.
 
-    `different` counts the duplicates that differ from this member's earlier ballots, which stay.
+    `different` counts the duplicates that differ from this member's earlier ballots, which `keep_earlier` allows.
     """
 
     unreadable: tuple[str, ...] = ()
     different: int = 0
 
 
-def cast_table(connection: Connection, jury: Topic, subjects: object, ballots: Ballots, ack: Ack) -> Cast:
+class _Trial(msgspec.Struct):
+    different: int = 0
+
+
+def cast_table(
+    connection: Connection, jury: Topic, subjects: object, ballots: Ballots, ack: Ack, keep_earlier: bool
+) -> Cast:
     """For `Member.cast_votes`."""
     if jury.terms.one_in is None:
         raise ValueError(f'{jury.topic} is not a calibrated jury; propose one with kind="jury" and one_in=')
@@ -45,11 +52,14 @@ def cast_table(connection: Connection, jury: Topic, subjects: object, ballots: B
         raise ValueError(f"{jury.topic} takes ballots from a Calibration with by_class={jury.terms.by_class}")
     if not jury.checkers and not ballots.calibration and ballots.gaps is not None:
         raise ValueError(f"{jury.topic} has no checkers, so only ballots from a Calibration count in it")
+    if ballots.drift and not jury.checkers:
+        raise ValueError(f"nothing was cast, since {ballots.drift}")
     answers_among(jury.hypotheses, ballots, "ballots")
     names = subjects_of(subjects)
     check_same_cases(("ballots", len(ballots), ballots._index), ("subjects", len(names), index_of(subjects)))
     _check_subjects(names, ballots)
-    return send_all(connection, _items(jury, names, ballots), ack, tuple(names[case] for case in ballots.unreadable))
+    unreadable = tuple(names[case] for case in ballots.unreadable)
+    return send_once(connection, partial(_items, jury, names, ballots), ack, keep_earlier, unreadable)
 
 
 def cast_plain(connection: Connection, jury: Topic, subjects: object, votes: object, ack: Ack) -> Cast:
@@ -70,6 +80,32 @@ def cast_plain(connection: Connection, jury: Topic, subjects: object, votes: obj
         if items.setdefault(name, item) != item:
             raise ValueError(f"subjects has {name!r} twice, with different ballots")
     return send_all(connection, iter(items.values()), ack)
+
+
+def send_once(
+    connection: Connection,
+    items: Callable[[], Iterator[Fields]],
+    ack: Ack,
+    keep_earlier: bool,
+    unreadable: tuple[str, ...] = (),
+) -> Cast:
+    """An id that comes again with another ballot is most likely another case, which would get the earlier verdict."""
+    trial = items()
+    while not keep_earlier and (portion := list(islice(trial, PORTION))):
+        answer = persist(connection, "/v1/evidence", {"atomic": "false", "dry_run": "true"}, portion)
+        _refuse_different(decode(answer, _Trial).different, "nothing was sent")
+    cast = send_all(connection, items(), ack, unreadable)
+    _refuse_different(0 if keep_earlier else cast.different, "the others were sent")
+    return cast
+
+
+def _refuse_different(count: int, fate: str) -> None:
+    if count:
+        detail = (
+            f"{count} differ from what this member has said on the same ids; give new cases new ids, "
+            f"or keep_earlier=True if they are the same ones; {fate}"
+        )
+        raise Refused({"error": "DUPLICATE_OBSERVATION", "detail": detail})
 
 
 def send_all(connection: Connection, items: Iterator[Fields], ack: Ack, unreadable: tuple[str, ...] = ()) -> Cast:

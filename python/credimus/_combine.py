@@ -76,12 +76,16 @@ def combine(ballots: Iterable[Ballots | None], one_in: int, *, subjects: Iterabl
 
     Raises:
         ValueError: Lengths or hypotheses don't match, or a member has too few known answers for these odds.
+            Or the cases look unlike the known ones to a third of the members; fewer only lose their odds.
     """
     members = labelled(ballots, "ballots").entries
     check_jury(len(members), one_in)
     for m, cast in enumerate(members):
         if cast is not None:
             check_ballots(cast, f"ballots[{m}]", len(members), one_in)
+    drifts = [cast.drift for cast in members if cast is not None and cast.drift]
+    if 3 * len(drifts) >= len(members):
+        raise ValueError(f"nothing was decided, since {drifts[0]}")
     return count_ballots(members, one_in, subjects)
 
 

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from . import _library
 
-_DRIFT = "the new cases look unlike the known ones: the model {}. The bound holds only for like cases"
+_DRIFT = "the new cases look unlike the known ones: the model {}, so its ballots have odds only with despite_drift=True"
 # In the order of the library's codes, from 1.
 _WORDS = {
     "few_known": "{found:.0f} known answers are too few: the jury takes at least {against:.0f}",

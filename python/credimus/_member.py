@@ -498,11 +498,19 @@ class Member:
         return self._write("/v1/evidence", vote | given(sureness), ack)
 
     def cast_votes(
-        self, topic: str, subjects: Iterable[object], ballots: Ballots | Iterable[object], *, ack: Ack = "committed"
+        self,
+        topic: str,
+        subjects: Iterable[object],
+        ballots: Ballots | Iterable[object],
+        *,
+        ack: Ack = "committed",
+        keep_earlier: bool = False,
     ) -> Cast:
         """Cast a table of ballots in a jury, for good. Late and repeated ones are only counted.
 
         Nothing is sent if lengths or hypotheses don't match, or the known answers are too few: that is a ValueError.
+        So is drift, except in a jury with checkers, where the ballots go without odds. A ballot that differs from this
+        member's earlier one on its subject raises `Refused`, also before any is sent.
         After any other error some may have been cast, and it is safe to call again.
 
         Args:
@@ -512,10 +520,11 @@ class Member:
                 checkers is told how far each vote leads the next class. It also takes `Ballots.uncalibrated`.
                 A plain jury takes a hypothesis for each subject instead, or None to abstain.
             ack: How safe the ballots must be before this returns.
+            keep_earlier: In a calibrated jury, only count the ballots that differ from earlier ones.
         """
         jury = self._terms(topic)
         if isinstance(ballots, Ballots):
-            return cast_table(self._connection, jury, subjects, ballots, ack)
+            return cast_table(self._connection, jury, subjects, ballots, ack, keep_earlier)
         return cast_plain(self._connection, jury, subjects, ballots, ack)
 
     def tell_questions(
@@ -526,6 +535,7 @@ class Member:
         *,
         hypotheses: Iterable[object] | None = None,
         ack: Ack = "committed",
+        keep_earlier: bool = False,
     ) -> Cast:
         """Report on questions of a topic, once on each. Late and repeated reports are only counted.
 
@@ -538,8 +548,10 @@ class Member:
                 can flip them: as a DataFrame, as mappings, or as plain rows with `hypotheses`.
             hypotheses: The names of the columns of plain rows.
             ack: How safe the reports must be before this returns.
+            keep_earlier: Only count the reports that differ from this member's earlier ones. Without it, those raise
+                `Refused`, and nothing is sent.
         """
-        return report_all(self._connection, self._terms(topic), subjects, loglik, hypotheses, ack)
+        return report_all(self._connection, self._terms(topic), subjects, loglik, hypotheses, ack, keep_earlier)
 
     def answer(self, topic: str, truths: object, *, correct: bool = False, ack: Ack = "committed") -> Answered:
         """Tell the truth about sealed questions, as the topic's checker. Look at `refused`: the rest counts anyway.

@@ -12,7 +12,7 @@ from msgspec import Struct
 
 from ._answers import Ack
 from ._arrays import is_missing
-from ._casting import PORTION, Cast, check_subject, persist, send_all
+from ._casting import PORTION, Cast, check_subject, persist, send_once
 from ._combine import subjects_of
 from ._connection import LIST_BYTES_MAX, Connection, Fields, decode
 from ._errors import BadAnswer, Refused, Unreachable
@@ -95,7 +95,9 @@ def _report(hypotheses: Names, row: object, place: str) -> dict[str, float]:
     return {name: round(max(it - most, -SPREAD_NATS), 9) for name, it in zip(hypotheses.texts, values, strict=True)}
 
 
-def report_all(connection: Connection, topic: Topic, subjects: object, loglik: object, order: object, ack: Ack) -> Cast:
+def report_all(
+    connection: Connection, topic: Topic, subjects: object, loglik: object, order: object, ack: Ack, keep_earlier: bool
+) -> Cast:
     """For `Member.tell_questions`."""
     _check_kind(topic)
     names, hypotheses = _names_of(subjects), Names(topic.hypotheses)
@@ -109,8 +111,10 @@ def report_all(connection: Connection, topic: Topic, subjects: object, loglik: o
             dict(zip(columns.texts, columns.arrange(row, f"loglik[{i}]"), strict=True)) for i, row in enumerate(rows)
         ]
     reports = [_report(hypotheses, row, f"loglik[{i}]") for i, row in enumerate(rows)]
-    items = ({"topic": topic.topic, "subject": name, "loglik": it} for name, it in zip(names, reports, strict=True))
-    return send_all(connection, items, ack)
+    items: list[Fields] = [
+        {"topic": topic.topic, "subject": name, "loglik": it} for name, it in zip(names, reports, strict=True)
+    ]
+    return send_once(connection, lambda: iter(items), ack, keep_earlier)
 
 
 def answer_all(connection: Connection, topic: Topic, truths: object, correct: bool, ack: Ack) -> Answered:

@@ -61,6 +61,8 @@ class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  
         base_rates: Each class's share, by which the estimators' probabilities are divided.
         use_thresholds: An estimator with a threshold of its own, such as a `FixedThresholdClassifier`, answers by that.
             With False, each answers with its likeliest class.
+        despite_drift: Keep the odds of an estimator to which a batch looks unlike the known cases. By default it then
+            backs no verdict in that batch.
 
     Attributes:
         classes_: All that `y` or an estimator has.
@@ -74,6 +76,7 @@ class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  
     hold_out: Literal["random", "latest"] = "random"
     base_rates: Any = None
     use_thresholds: bool = True
+    despite_drift: bool = False
     _voters: list[Voter] | None = None
     _pooled: tuple[Pool, Calibration] | None = None
     __metadata_request__fit = {"sample_weight": None}
@@ -94,6 +97,7 @@ class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  
         hold_out: Literal["random", "latest"] = "random",
         base_rates: Any = None,
         use_thresholds: bool = True,
+        despite_drift: bool = False,
     ) -> None:
         self.estimators = estimators
         self.one_in = one_in
@@ -108,6 +112,7 @@ class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  
         self.hold_out = hold_out
         self.base_rates = base_rates
         self.use_thresholds = use_thresholds
+        self.despite_drift = despite_drift
 
     def fit(self, X: Any, y: Any, *, groups: Any = None, **fit_params: Any) -> "ConsensusClassifier":
         """Train the estimators on some cases, and calibrate each on the others.
@@ -152,7 +157,7 @@ class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  
 
     def ballots(self, X: Any) -> list[Ballots]:
         """Those of each estimator."""
-        return [calibration.ballots(scores) for calibration, scores in self._scores(X)]
+        return [its.ballots(scores, despite_drift=self.despite_drift) for its, scores in self._scores(X)]
 
     def verdicts(self, X: Any) -> Combined:
         """A row for each case, with its status and odds. Its `explain(i)` says why a case is undecided."""
@@ -290,10 +295,11 @@ class ConsensusClassifier(ClassifierMixin, MetaEstimatorMixin, BaseEstimator):  
 
     def _count(self, guesses: list[Guesses], subjects: Iterable[str] | None = None) -> Combined:
         self._check_odds()
+        cast = partial(Calibration._cast, despite_drift=self.despite_drift)
         if self._pooled is None:
-            return count_ballots(list(map(Calibration._cast, self.calibrations_, guesses)), self.one_in, subjects)
+            return count_ballots(list(map(cast, self.calibrations_, guesses)), self.one_in, subjects)
         pool, calibration = self._pooled
-        cases = count_ballots([calibration._cast(pool.guesses(guesses))], self.one_in, subjects)
+        cases = count_ballots([cast(calibration, pool.guesses(guesses))], self.one_in, subjects)
         ballots, unreadable = heard_of({m: it.answers for m, it in enumerate(guesses)}, len(cases))
         return replace(cases, ballots=ballots, unreadable=unreadable)
 

@@ -71,7 +71,7 @@ class Rivals(Files):
         self.answers(review_language={s: ["en", "de", "fr"][int(s[1:]) % 3] for s in self.truth}, label=self.truth)
         self.reads_the_truth(warning=None)
         self.answers(prediction=self.truth)
-        self.assertIn("it is headed like a prediction", self.call(f"{SPOT} --dry-run").stderr)
+        self.assertIn("it is headed like a prediction", self.call(f"{SPOT} --dry-run", 1).stderr)
         self.lay_out_fallible(["0", "1"])
         for heading in "verified_purchase", "right_handed":
             self.answers(**{heading: {s: int(int(s[1:]) % 3 > 0) for s in self.truth}, "label": self.truth})
@@ -84,10 +84,11 @@ class Rivals(Files):
         self.answers(target=old, anna={s: "" if it == self.truth[s] else self.truth[s] for s, it in old.items()})
         self.refuses(SPOT, "--column truth=anna")
 
-    def test_votes_by_their_values_alone_get_a_warning(self) -> None:
+    def test_votes_by_their_values_alone_are_refused(self) -> None:
         rows = [(i, i % 5 + 1, i % 4 + 1, w, ["left", "right"][i % 2]) for i in range(60) for w in "uvw"]
         self.write("a", [("id", "system_a", "system_b", "worker", "winner"), *rows])
-        self.assertIn("add --column vote=winner", self.call("combine a --kind jury").stderr)
+        self.assertIn("add --column vote=winner", self.call("combine a --kind jury", 1).stderr)
+        self.call("combine a --kind jury --column ignore=winner")
         self.assertNotIn("their values", self.call("combine a --kind jury --column vote=winner").stderr)
 
 
@@ -158,7 +159,7 @@ class Work(Files):
         (self.folder / "truth").write_text(json.dumps(rows))
         self.assertEqual(self.checked('the truth is in the column "state"'), self.truth)
         (self.folder / "truth").write_text(json.dumps([{key: it[key] for key in list(it)[2:]} for it in rows]))
-        self.assertIn("overwrites a task's own", self.call(f"{SPOT} --dry-run").stderr)
+        self.refuses(f"{SPOT} --hypotheses {','.join(ORDERS)}", "overwrites a task's own.*--column subject=id")
 
     def test_rejected_work_of_mechanical_turk_is_no_answer(self) -> None:
         head = "HITId,WorkerId,AssignmentStatus,Input.id,Input.gold,Answer.comment_kind,Approve,Reject".split(",")
@@ -169,9 +170,9 @@ class Work(Files):
         self.assertEqual(self.checked("work that is no answer: 2 rejected"), self.truth | {first: ""})
         self.assertEqual(self.checked("", "--only AssignmentStatus=Approved"), self.truth | {first: ""})
         self.assertIn("2 rejected", self.call(f"{FIT} --hypotheses {','.join(ORDERS)}", 0, 3).stderr)
-        self.assertIn(
-            "add --only AssignmentStatus=Approved", self.call(f"combine truth --hypotheses {','.join(ORDERS)}").stderr
-        )
+        line = f"combine truth --hypotheses {','.join(ORDERS)}"
+        self.refuses(line, "add --only AssignmentStatus=Approved, or to keep it, --column ignore=AssignmentStatus")
+        self.assertIn("121 votes", self.call(f"{line} --column ignore=AssignmentStatus").stderr)
         self.write("a", [[*head[:4], "Answer.cat.on", "Answer.dog.on"], ("H", "W", "Approved", "x", "true", "false")])
         self.refuses("combine a --kind jury", "a:1: .*for each radio button")
 

@@ -1,6 +1,6 @@
-"""Seven members judge a bank's real cases in their order of time, with a spot check of each batch. The immediate
-verdicts break their bound, and everybody hears of it; the signed tables keep theirs, also if two members lie. It prints
-the figures of the evaluation.
+"""Seven members judge a bank's real cases in their order of time, with a spot check of each batch. They cast their
+odds despite the drift, so the immediate verdicts break their bound, and everybody hears of it; the signed tables keep
+theirs, also if two members lie. It prints the figures of the evaluation.
 
 PREDICTIONS is a folder with bank-in-time.csv, which has the columns subject, truth and MEMBER:CLASS.
 """
@@ -61,9 +61,8 @@ def run(group: Cluster, topic: str, rows: Rows, liars: int) -> None:
             own = [["id", "no", "yes", "truth"], *([row[0], *scores(row, m, lies=False), row[1]] for row in known)]
             today = [["id", "no", "yes"], *([row[0], *scores(row, m, lies=m >= MEMBERS - liars)] for row in batch)]
             files.append(write(folder / f"m{m}.csv", today))
-            group.run(
-                "import", member.directory, files[-1], *jury, "--known", write(folder / "known.csv", own), "--ack=final"
-            )
+            options = "--known", write(folder / "known.csv", own), "--despite-drift", "--ack=final"
+            group.run("import", member.directory, files[-1], *jury, *options)
         group.settle()
         draw = ("--draw", str(SAMPLE), "--answers", answers)
         group.run("spot-check", checker, *jury, *draw)

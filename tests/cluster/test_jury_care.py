@@ -81,7 +81,7 @@ def checked_cases_are_known_answers(member: Member) -> None:
     """The verdicts in the table contradict the model, and must not count."""
 
     def odds(known: str, *more: str, expect: int = 0) -> str:
-        files = "new.csv", "--known", known, *more
+        files = "new.csv", "--known", known, "--keep-earlier", *more
         return say(member.cluster, "import", *limited(member), *files, "--dry-run", expect=expect)
 
     rows = [(f"y{i}", f"{i / 200},{1 - i / 200},0", "fraud" if i % 9 else "legit") for i in range(90)]

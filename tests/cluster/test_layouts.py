@@ -161,9 +161,20 @@ class Checks(Files):
             self.write(name, [("id", *(("p_elk", "p_owl") if name == "c" else ("p_cat", "p_dog"))), ("c1", 0.2, 0.8)])
         self.refuses(f"spot-check a b c {CHECK}", "c:1: this file has the classes elk,owl")
 
-    def test_doubts_are_warnings(self) -> None:
+    def test_a_frequent_word_does_not_abstain_by_a_guess(self) -> None:
         self.lay_out(["none", "mild", "severe"])
-        self.assertIn("--hypotheses 'mild,severe,none'", self.call(JURY).stderr)
+        self.refuses(JURY, "--hypotheses 'mild,severe,none'")
+        self.assertEqual(self.outcomes(f"{JURY} --hypotheses mild,severe,none"), self.truth)
+        self.call(f"{JURY} --hypotheses mild,severe")
+
+    def test_a_drawn_sample_is_read_in_spite_of_doubts(self) -> None:
+        self.lay_out(["pass", "fail"])
+        self.write("a", [("id", "hallucination"), *((s, it == "pass") for s, it in self.truth.items())])
+        self.refuses("spot-check a b c --draw 60", "named after a flaw")
+        self.call("spot-check a b c --draw 60 --one-in 5 --map hallucination:1=pass -o sample")
+        self.assertRegex(self.call("spot-check a b c --sample sample --answers truth").stderr, "warning: .*a flaw")
+
+    def test_lesser_doubts_are_warnings(self) -> None:
         self.lay_out(["pos", "neg"])
         self.write("c", [("id", "vote"), *((s, it.replace("pos", "positive")) for s, it in self.truth.items())])
         self.assertIn('warning: c says "positive"', self.call(JURY).stderr)
@@ -196,17 +207,19 @@ class Checks(Files):
             ("text,vote\nx,0\ny,1", "--answers truth", 'such as "row 1"'),
         ):
             (self.folder / "a").write_text(text)
-            self.assertIn(advice, self.call(f"spot-check a {more} --dry-run").stderr)
+            can_change_a_vote = advice in ("--only answer=accept", "--map 1=CLASS")
+            self.assertIn(advice, self.call(f"spot-check a {more} --dry-run", int(can_change_a_vote)).stderr)
 
     def test_a_flaw_does_not_pass_in_silence(self) -> None:
         self.write("b", [("id", "vote"), ("x", "fail"), ("y", "pass")])
         for line in "combine a b", "spot-check a b --dry-run", "spot-check b --answers a --dry-run":
             self.write("a", [("id", "hallucination"), ("x", "true"), ("y", "false")])
             for more in "", "--hypotheses pass,fail":
-                self.assertIn("add --map hallucination:1=fail", self.call(f"{line} {more}").stderr)
-            self.assertNotIn("1 and true", self.call(f"{line} --map hallucination:1=fail").stderr)
+                self.assertIn("add --map hallucination:1=fail", self.call(f"{line} {more}", 1).stderr)
+            for meant in "fail", "pass":
+                self.assertNotIn("1 and true", self.call(f"{line} --map hallucination:1={meant}").stderr)
             self.write("a", [("id", "hallucination_free"), ("x", "false"), ("y", "true")])
-            self.assertNotIn("flaw", self.call(line).stderr)
+            self.assertNotIn("flaw", self.call(f"{line} --hypotheses pass,fail").stderr)
 
     def test_flags_and_codes_are_no_second_truth(self) -> None:
         self.lay_out("01")
@@ -321,7 +334,7 @@ class Pinning(Files):
         self.write("a", digits)
         self.refuses(f"{JURY} --layout saved", "a:2: .*unknown to --layout")
 
-    def test_a_layout_of_version_1_warns_where_it_interprets(self) -> None:
+    def test_a_layout_of_version_1_is_refused_where_it_interprets(self) -> None:
         self.lay_out(["pass", "fail"], 3000)
         self.pin({"name": "id", "role": "subject"}, {"name": "prediction", "role": "vote"})
         (self.folder / "pinned").write_text(
@@ -329,9 +342,9 @@ class Pinning(Files):
         )
         self.write("b", [("id", "prediction"), *self.truth.items(), ("x", "PASS"), ("y", "failed")])
         for line in JURY, "spot-check a b c --draw 60 -o sample":
-            said = [it for it in self.call(f"{line} --layout pinned").stderr.splitlines() if "--layout" in it]
+            said = [it for it in self.call(f"{line} --layout pinned", 1).stderr.splitlines() if "--layout" in it]
             self.assertEqual(len(said), 1, said)
-            self.assertIn('b:3003: --layout does not list its labels, so this reads "failed" as "fail". If', said[0])
+            self.assertIn('b:3003: --layout does not list its labels, so this reads "failed" as "fail"; if', said[0])
         self.call(f"{JURY} --layout pinned --save-layout saved")
         self.assertNotIn("--layout", self.call(f"{JURY} --layout saved").stderr)
 

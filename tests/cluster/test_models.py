@@ -102,7 +102,8 @@ def combine_equals_the_model(models: Models, files: list[str], known: int, odds:
     for by_class in False, True:
         ballots = models.ballots(range(known), range(known, len(models.truths)), by_class)
         for one_in in odds:
-            table = run("combine", *files, "--answers", answers, *terms(one_in, by_class), says="cases decided")
+            options = *terms(one_in, by_class), "--despite-drift"  # one of the real tables drifts
+            table = run("combine", *files, "--answers", answers, *options, says="cases decided")
             assert sorted(table.splitlines()) == models.table(ballots, one_in), (files, one_in, by_class)
 
 
@@ -320,6 +321,18 @@ def exported_ballots_are_checked() -> None:
         run(*arguments, expect=1, says=words)
 
 
+def combine_does_not_decide_on_drift() -> None:
+    models = invent(4, 600)
+    known = [models.file(f"m{m}-known.csv", m, range(300), with_truth=True) for m in range(4)]
+    today = [models.file(f"m{m}-today.csv", m, range(300, 600)) for m in range(4)]
+    command = "combine", *known, *today, *terms(10)
+    for m, expect, says in (0, 0, "lose their odds"), (1, 1, "so nothing was decided"):
+        write(today[m], ["id", *CLASSES], ([f"q{case}", 0.998, 0.001, 0.001] for case in range(300, 600)))
+        run(*command, "-o", f"drift{m}.csv", expect=expect, says=says)
+        assert Path(f"drift{m}.csv").exists() == (expect == 0)
+    run(*command, "--despite-drift", says="may not hold")
+
+
 # In a group.
 
 
@@ -362,15 +375,44 @@ def mistakes_are_told_in_time(group: Cluster) -> None:
     adopt(group, "wary", one_in=5)
     options = ["--topic", "wary", "--known", models.file("known.csv", 0, range(300), with_truth=True)]
     write("wrong.csv", ["id", *CLASSES], ([f"q{case}", 0.001, 0.001, 0.998] for case in new))
-    run("import", member, "wrong.csv", *options, "--strict", expect=1, says="unlike the known ones")
+    run("import", member, "wrong.csv", *options, expect=1, says="so nothing was cast; bring fresh known answers")
+    assert json.loads(run("import", member, "wrong.csv", *options, "--json", expect=1))["error"] == "CONFLICT"
+    run("import", member, "wrong.csv", *options, "--despite-drift", "--strict", expect=1, says="unlike the known ones")
     for result, says in ("300 accepted", ""), ("0 accepted, 300 voted on before", "nothing was accepted"):
         today = models.file("today.csv", 0, new)
         assert run("import", member, today, *options, "--strict", says=says) == f"300 cases: {result}\n"
-    run("import", member, "wrong.csv", *options, says="differ from this member's earlier ones")
-    assert json.loads(run("import", member, "wrong.csv", *options, "--json", says="unlike"))["different"] > 200
+    write("wrong.csv", ["id", *CLASSES], ([f"q{case}", 0.001, 0.001, 0.998] for case in ("fresh", *new)))
+    again = "import", member, "wrong.csv", *options, "--despite-drift"
+    for more in [], ["--dry-run"]:
+        run(*again, *more, expect=1, says="add --keep-earlier if they are the same ones; nothing was submitted")
+    assert json.loads(run(*again, "--json", expect=1, says="unlike"))["error"] == "DUPLICATE_OBSERVATION"
+    kept = json.loads(run(*again, "--keep-earlier", "--json", says="unlike"))
+    assert kept["different"] > 200 and kept["accepted"] == 1, kept
+    run(*again, "--keep-earlier", says="differ from this member's earlier ones")
+    run(*again, "--no-atomic", expect=1, says="the others were submitted")
     advice = run("topic", "end", member, "each").partition("save it first: credimus ")[2].partition("\n")[0]
     run(*advice.replace("MEMBER_DIR", str(member)).split())
     assert "no sealed case added" in run("verify", "FILE", "--genesis", group.genesis)
+
+
+def drifted_ballots_lose_their_odds(group: Cluster) -> None:
+    """In a jury with checkers, and in a pipe from the stretch on in which the drift shows."""
+    models, member = invent(1, 300), group.members[0].directory
+    adopt(group, "checked", one_in=5, checkers=["m0"])
+    adopt(group, "piped", one_in=5)
+    options = ["--dry-run", "--known", models.file("known.csv", 0, range(300), with_truth=True), "--topic"]
+    write("wrong.csv", ["id", *CLASSES], ([f'a,"odds":7{case}', 0.001, 0.001, 0.998] for case in range(1200)))
+    bare, kept = (
+        list(map(json.loads, run("import", member, "wrong.csv", *options, "checked", *more, says=says).splitlines()))
+        for more, says in (([], "lose their odds"), (["--despite-drift"], "may not hold"))
+    )
+    assert len(bare) == 1200 and kept[0]["odds"] > 5 and bare == [one | {"odds": 1} for one in kept], bare[0]
+    command = [PROGRAM, "import", member, "-", *options, "piped"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as pipe:
+        head, first, rest = Path("wrong.csv").read_text().split("\n", 2)
+        print(head, first, sep="\n", file=pipe.stdin, flush=True)
+        assert pipe.stdout and json.loads(pipe.stdout.readline())["odds"] > 5
+        assert {json.loads(line)["odds"] for line in pipe.communicate(rest)[0].splitlines()[-200:]} == {1}
 
 
 def members_divide_by_base_rates(group: Cluster) -> None:
@@ -404,12 +446,12 @@ def owners_of_columns_certify_what_combine_says(file: Path) -> None:
         group.settle()
         for member, owner in zip(group.members, owners, strict=True):
             options = ["--topic", "real", "--known", known, "--column", f"vote={owner}:*", "--ack", "final"]
-            run("import", member.directory, today, *options, says="1000 known answers")
+            run("import", member.directory, today, *options, "--despite-drift", says="1000 known answers")
         group.settle()
         run("certificate", group.members[0].directory, "--topic", "real", "--after", "1d", "-o", "day.cert")
         table = run("verify", "day.cert", "--genesis", group.genesis, "--topic", "real", *terms(20), "--format", "csv")
     assert table.count("\n") == len(lines) - 999 and ",decided," in table
-    assert table == run("combine", known, today, *terms(20), says=f"{len(owners)} models")
+    assert table == run("combine", known, today, *terms(20), "--despite-drift", says=f"{len(owners)} models")
 
 
 def late_and_repeated_rows_fail_nothing(group: Cluster) -> None:
@@ -425,48 +467,50 @@ def late_and_repeated_rows_fail_nothing(group: Cluster) -> None:
             *options,
         )
     before, today = sealed(group, "brief"), models.file("today.csv", 0, range(300, 330))
-    said = run("import", member.directory, today, *options, says="too late")
+    said = run("import", member.directory, today, *options, "--keep-earlier", says="too late")
     assert said == "30 cases: 15 accepted, 5 voted on before, 10 too late\n" and sealed(group, "brief") == before, said
 
 
 def doubts_are_named(group: Cluster) -> None:
     member, usual = group.members[0].directory, invent(1, 600)
+    adopt(group, "calm", one_in=20)
     today = ["import", member, usual.file("today.csv", 0, range(300, 600)), "--dry-run", "--topic"]
     for known, expect, words in [
         (invent(1, 28), 1, "takes at least 29"),
         (usual._replace(classes=["cat", "dog", "fox"]), 1, "legit"),
         (usual._replace(truths=[truth - 1 for truth in usual.truths]), 0, "no better than chance"),
         (invent(1, 300, shares=(20, 20, 1)), 0, '"mule" is rare'),
-        (invent(1, 300, shares=(8, 1, 1)), 0, "unlike the known ones: this model says legit"),
+        (invent(1, 300, shares=(8, 1, 1)), 1, "unlike the known ones: this model says legit"),
         (invent(1, 300, skill=12), 0, "not a single mistake"),
-        (invent(1, 300, skill=5), 0, "is less sure"),
-        (invent(1, 300, skill=1), 0, "is surer"),
+        (invent(1, 300, skill=5), 1, "is less sure"),
+        (invent(1, 300, skill=1), 1, "is surer"),
         (invent(1, 500), 0, "200 cases have the id of a known one"),
         (invent(1, 300), 0, ""),
     ]:
-        run(*today, "brief", "--known", *known.files(with_truth=True), expect=expect, says=words)
-    run(*today, "brief", expect=1, says="add --known FILE")
+        waiver = ["--despite-drift"] * (expect == 0 and words != "")
+        run(*today, "calm", "--known", *known.files(with_truth=True), *waiver, expect=expect, says=words)
+    run(*today, "calm", expect=1, says="add --known FILE")
     run(*today, "threats", "--known", "m0.csv", expect=2, says="needs a calibrated jury")
-    run(*today, "brief", "--known", usual.file("bare.csv", 0, range(99)), expect=1, says='column "truth"')
+    run(*today, "calm", "--known", usual.file("bare.csv", 0, range(99)), expect=1, says='column "truth"')
     Path("named.csv").write_text(Path("m0.csv").read_text().replace("truth", "audited"))
-    run(*today, "brief", "--known", "named.csv", "--column", "truth=audited")
-    ballots = sorted(run(*today, "brief", "--known", "m0.csv").splitlines())
+    run(*today, "calm", "--known", "named.csv", "--column", "truth=audited")
+    ballots = sorted(run(*today, "calm", "--known", "m0.csv").splitlines())
     write("today.csv", ["id", *CLASSES], ([f"q{case}", *usual.rows[0][case]] for case in range(300, 600)))
-    assert sorted(run(*today, "brief", "--known", "m0.csv", "--scores", "logits").splitlines()) == ballots
+    assert sorted(run(*today, "calm", "--known", "m0.csv", "--scores", "logits").splitlines()) == ballots
     write("today.csv", ["id", "model", "vote"], [["x", "new", "fraud"]])
     for vote, words in ("fraud", "another model's"), ("", "needs the model's scores"):
         write("old.csv", ["id", "model", "vote", "truth"], ([k, "old", vote, CLASSES[k % 3]] for k in range(40)))
-        run(*today, "brief", "--known", "old.csv", expect=1, says=words)
+        run(*today, "calm", "--known", "old.csv", expect=1, says=words)
     write("today.csv", ["id", "vote"], [["x", "fraud"]])
-    run(*today, "brief", "--known", "m0.csv", expect=1, says="the same columns")
-    run("vote", member, "x", "fraud", "--topic", "brief", expect=1, says="--known")
+    run(*today, "calm", "--known", "m0.csv", expect=1, says="the same columns")
+    run("vote", member, "x", "fraud", "--topic", "calm", expect=1, says="--known")
     for typed in "fraud", "fraud=0.9", "fraud=0.99", "fraud=0.5,fraud=0.5", "cat=1", "fraud=nan", "fraud=2,legit=-1":
-        run("vote", member, "x", typed, "--topic", "brief", "--known", "m0.csv", expect=2, says="add up to 1")
+        run("vote", member, "x", typed, "--topic", "calm", "--known", "m0.csv", expect=2, says="add up to 1")
     rows = ([k, CLASSES[k % 3], CLASSES[k % 3 * (k > 9)], "reject" if k == 5 else "accept"] for k in range(200))
-    doubtful = "--topic", "brief", "--known", write("old.csv", ["id", "vote", "truth", "answer"], rows)
-    warning = 'warning: old.csv: the column "answer" rejects some rows'
+    doubtful = "--topic", "calm", "--known", write("old.csv", ["id", "vote", "truth", "answer"], rows)
     for command in ("import", member, "today.csv", "--dry-run"), ("vote", member, "x", "fraud"):
-        assert sum(note.startswith(warning) for note in notes(*command, *doubtful)) == 1, command
+        run(*command, *doubtful, expect=1, says='old.csv: the column "answer" rejects some rows')
+        assert "rejects" not in str(notes(*command, *doubtful, "--only", "answer=accept"))
 
 
 def a_long_file_goes_in_pieces(group: Cluster) -> None:
@@ -488,6 +532,7 @@ def main() -> None:
         combine_equals_the_model(models, models.files(), 600, [2, 20])
     for members, by_class in itertools.product((3, 4, 7), (False, True)):
         each_known_case_is_left_out(members, by_class)
+    combine_does_not_decide_on_drift()
     many_liars_are_picked_one_by_one()
     remedies_are_named()
     each_owner_has_known_cases_of_its_own()
@@ -503,6 +548,7 @@ def main() -> None:
         doubts_are_named(group)
         mistakes_are_told_in_time(group)
         members_divide_by_base_rates(group)
+        drifted_ballots_lose_their_odds(group)
         a_long_file_goes_in_pieces(group)
 
 

@@ -75,7 +75,7 @@ class Months:
                 *([row[0], *row[2 + 2 * m : 4 + 2 * m], *unseen, row[1]] for row in self.known),
             ]
             files = self.write("today.csv", today), "--known", self.write("known.csv", known)
-            self.run("import", self.group.members[m].directory, *files, "--ack=final")
+            self.run("import", self.group.members[m].directory, *files, "--despite-drift", "--ack=final")
         self.group.settle()
 
     def count(self, name: str, table: list[dict[str, str]]) -> None:

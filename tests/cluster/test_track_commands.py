@@ -134,7 +134,9 @@ def check_importing(cluster: Cluster) -> None:
         {report["favours"] for report in read(cluster.members[0], "pumps", one)["reports"]} == {truth_of(one)}
         for one in some[:2]
     )
-    said = say(cluster, "import", first, write(cluster, "again.csv", "id,worn,sound", "q0,-5,0"), *TOPIC)
+    again = "import", first, write(cluster, "again.csv", "id,worn,sound", "q0,-5,0"), *TOPIC
+    assert "add --keep-earlier" in cluster.run(*again, expect=1)
+    said = say(cluster, *again, "--keep-earlier")
     assert "1 reported on before" in said and "reports that differ" in said, said
 
 

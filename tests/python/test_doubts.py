@@ -56,9 +56,9 @@ RARE = {"known": (950, 50), "skills": (0.8, 0.8)}
 RATES = {"options": "--base-rates dog=0.05", "arguments": {"base_rates": {"dog": 0.05}}}
 INPUTS = {
     "sound": Input(set()),
-    "drift to doubt": Input({"less_sure"}, skills=(3, 0)),
-    "drift to certainty": Input({"surer"}, skills=(1, 6)),
-    "drift of the classes": Input({"other_answers fox"}, new=(20, 20, 260), skills=(3, 3)),
+    "drift to doubt": Input({"less_sure"}, skills=(3, 0), options="--despite-drift"),
+    "drift to certainty": Input({"surer"}, skills=(1, 6), options="--despite-drift"),
+    "drift of the classes": Input({"other_answers fox"}, new=(20, 20, 260), skills=(3, 3), options="--despite-drift"),
     "too few": Input({"few_known"}, (9, 9, 9), skills=(1, 1)),
     "just enough, without a mistake": Input({"no_mistake"}, (10, 10, 9), skills=(9, 9)),
     "swapped columns": Input({"chance"}, spell=lambda it: it.set_axis([*PETS[1:], PETS[0]], axis=1)),
@@ -99,7 +99,7 @@ def by_command(case: Input) -> tuple[set[str], str]:
             table.to_csv(f"{folder}/{file}", index_label="id")
         command = [Path(os.environ["CREDIMUS"]).resolve(), *line.split(), *files]
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
-    assert done.returncode == 0 or "too few" in done.stderr, done.stderr
+    assert done.returncode == 0 or re.search("too few|so nothing was decided", done.stderr), done.stderr
     found = ((code, *it.groups()) for code, words in COMMANDS_WORDS.items() for it in re.finditer(words, done.stderr))
     return set(map(" ".join, found)), done.stdout
 
@@ -112,7 +112,11 @@ def by_python(case: Input) -> tuple[set[str], str]:
     terms = {"truth": truth, "hypotheses": PETS[: len(case.known)], **case.arguments}
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always")
-        ballots = [Calibration(**said(frame[:known]), **terms).ballots(**said(frame[known:])) for frame in frames]
+        records = [Calibration(**said(frame[:known]), **terms) for frame in frames]
+        ballots = [
+            record.ballots(**said(frame[known:]), despite_drift="--despite-drift" in case.options)
+            for record, frame in zip(records, frames, strict=True)
+        ]
         if not (is_refused := ballots[0].calibration.shortfall(4, 20)):
             pd.DataFrame(combine(ballots, 20, subjects=frames[0].index[known:])).to_csv(table, index=False)
     doubts = ballots[0].calibration.doubts(4, 20) if is_refused else [it.message for it in caught]
@@ -129,6 +133,15 @@ class OneJudgement(unittest.TestCase):
                 self.assertEqual((theirs, ours), (case.doubts, case.doubts))
                 if name not in ("one class has none", "two have ten"):  # Each keeps the refusal that it had.
                     self.assertEqual(their_table, our_table)
+
+    def test_both_refuse_drift(self) -> None:
+        case = Input({"surer"}, skills=(1, 6))
+        self.assertEqual(by_command(case), (case.doubts, ""))
+        self.assertRaisesRegex(ValueError, "nothing was decided.*despite_drift=True", by_python, case)
+        (frame, *_), truth = tables_of(case)
+        with self.assertWarnsRegex(UserWarning, "is surer"):
+            ballots = Calibration(frame[:300], truth).ballots(frame[300:])
+        self.assertEqual((set(ballots.odds), ballots.drift.code), ({1}, "surer"))
 
     def test_arrow_and_records_are_read_by_their_names(self) -> None:
         (frame, *_), truth = tables_of(Input(set()))

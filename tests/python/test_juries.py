@@ -117,7 +117,10 @@ class Juries(unittest.TestCase):
         for member in members[1:]:
             member.cast_votes("mail", subjects, ballots, ack="final")
         cluster.settle()
-        again = first.cast_votes("mail", [*subjects, "new"], RECORD.ballots([[1, 0]] * 4))
+        second_day = "mail", ["new", *subjects], RECORD.ballots([[1, 0]] * 4)
+        with self.assertRaisesRegex(Refused, r"2 differ .*keep_earlier=True.*DUPLICATE_OBSERVATION"):
+            first.cast_votes(*second_day)
+        again = first.cast_votes(*second_day, keep_earlier=True)
         self.assertEqual((again.accepted, again.duplicates + again.late, again.different), (1, 3, 2))
 
         trust, belief = Trust(cluster.genesis), first.read_subject("mail", "107")
@@ -147,6 +150,15 @@ class Juries(unittest.TestCase):
         for forged in (b"", row * 2, row.replace(b"\t1\t", b"\t0\t")):
             self.assertRaises(InvalidCertificate, verify_table, whole.replace(row, forged), trust)
 
+    def test_drifted_ballots_are_cast_only_for_checkers(self) -> None:
+        adopt("drifting", [False, True])
+        adopt("watched", [False, True], checkers=["m0"])
+        with self.assertWarnsRegex(UserWarning, "unlike the known ones"):
+            ballots = RECORD.ballots([[0, 1]] * 200)
+        with self.assertRaisesRegex(ValueError, "nothing was cast.*despite_drift=True"):
+            first.cast_votes("drifting", range(200), ballots)
+        self.assertEqual((first.cast_votes("watched", range(200), ballots).accepted, set(ballots.odds)), (200, {1}))
+
     @patch("credimus._casting.PORTION", 1)
     def test_a_busy_member_and_a_case_just_sealed_stop_no_table(self) -> None:
         adopt("busy", [False, True])
@@ -154,7 +166,7 @@ class Juries(unittest.TestCase):
         fetch, troubles = first._connection.fetch, [{"error": "BUSY"}, sealed]
 
         def troubled(path: str, *more: object) -> bytes:
-            if path == "/v1/evidence" and troubles:
+            if path == "/v1/evidence" and "dry_run" not in str(more[0]) and troubles:
                 raise Refused(troubles.pop(0))
             return fetch(path, *more)
 

@@ -100,6 +100,9 @@ class Consensus(unittest.TestCase):
         self.assertFalse(hasattr(plain, "predict_proba") or hasattr(plain, "weights_"))
         for either in plain, jury:
             self.assertWarnsRegex(Doubt, "unlike the known ones", either.predict, X[NEW] + [2, 0])
+        with self.assertWarns(Doubt):
+            self.assertFalse(jury.decided(X[NEW] + [2, 0]).any())
+            self.assertTrue(jury.set_params(despite_drift=True).decided(X[NEW] + [2, 0]).any())
 
     def test_boosters_take_any_labels_and_weights(self) -> None:
         size = {"n_estimators": 10, "max_depth": 2, "n_jobs": 1}

@@ -39,6 +39,8 @@ enum {
     OPTION_KNOWN,
     OPTION_ANSWERS,
     OPTION_STRICT,
+    OPTION_DESPITE_DRIFT,
+    OPTION_KEEP_EARLIER,
     OPTION_SKIP_UNKNOWN,
     OPTION_CERTAIN,
     OPTION_ROUND,
@@ -64,7 +66,10 @@ static const struct option_spec options[] = {
     {"known", "FILE",
      "with a calibrated jury as --topic: the same model's scores on other cases, with a column \"truth\"", 0},
     {"answers", "FILE", "with --known: take the truth from this file, such as a spot check's table", 0},
-    {"strict", NULL, "with --known: cast nothing after a warning on the known answers, the ids or drift", 0},
+    {"strict", NULL, "with --known: cast nothing after any warning on the known answers, the ids or drift", 0},
+    {"despite-drift", NULL, "with --known: cast the odds even if the cases look unlike the known ones", 0},
+    {"keep-earlier", NULL, "pass over ballots or reports that differ from this member's earlier ones on the same ids",
+     0},
     {"skip-unknown", NULL, "skip subjects without a question instead of refusing the file", 0},
     {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
     {"round", NULL, "round llr and loglik to 9 decimal places, instead of refusing more", 0},
@@ -171,17 +176,18 @@ static void import_begin_delivery(struct import *import) {
     json_t *calibration = import->delivery.calibration;
     import->delivery = deliver_begin(&import->run.importer, import->ack);
     import->delivery.calibration = calibration;
+    import->delivery.keeps_earlier = option_given(import->invocation, OPTION_KEEP_EARLIER);
     import->delivery.is_series = strcmp(reply_text(import->topic, "kind", ""), "series") == 0;
     import->delivery.is_station = track_file_fits(import->topic);
     import->delivery.is_jury = import_is_jury(import) || import->delivery.is_station;
 }
 
-/* A plain jury refuses a changed vote, and with it the file, so all pieces are checked before any is sent. */
+/* A changed vote refuses the file, so all pieces are checked before any is sent. */
 static int import_send_votes(struct import *import) {
     enum status status = STATUS_OK;
     import_begin_delivery(import);
     struct delivery trial = import->delivery;
-    if (!import_has_cases(import) && import->atomic && !import->is_dry)
+    if (import->atomic && !import->is_dry && !(import_has_cases(import) && trial.keeps_earlier))
         status = votes_send(&trial, import->input.name, &import->upload, true);
     if (status == STATUS_OK)
         status = votes_send(&import->delivery, import->input.name, &import->upload, import->is_dry);
@@ -356,8 +362,13 @@ static int import_find_topic(struct import *import) {
     int code = name != NULL ? engine_connect(&import->run) : COMMAND_DONE;
     if (code != COMMAND_DONE) return code;
     enum status status = name != NULL ? importer_find_rounds(&import->run.importer, name, &import->topic) : STATUS_OK;
-    if (known == NULL && option_given(import->invocation, OPTION_STRICT))
-        return command_misuse(import->invocation, "--strict is for a calibrated jury, and goes with --known");
+    for (uint32_t option = OPTION_STRICT; option <= OPTION_DESPITE_DRIFT; option++)
+        if (known == NULL && option_given(import->invocation, option))
+            return command_misuse(import->invocation, "--%s is for a calibrated jury, and goes with --known",
+                                  options[option].name);
+    if (status == STATUS_OK && option_given(import->invocation, OPTION_KEEP_EARLIER) &&
+        !own_model_is_wanted(import->topic) && !track_file_fits(import->topic))
+        return command_misuse(import->invocation, "--keep-earlier is for a calibrated jury or a topic of questions");
     if (known == NULL && option_given(import->invocation, OPTION_ANSWERS))
         return command_misuse(import->invocation, "--answers goes with --known, the model's scores on those cases");
     if (known == NULL) return COMMAND_DONE;
@@ -521,6 +532,8 @@ static int import_convert(struct import *import, const char *question) {
 
 /* Ballots are for good, so what speaks against them is said first. */
 static int import_judge_model(struct import *import) {
+    const enum status status = own_model_judge_drift(import->model, &import->upload);
+    if (status != STATUS_OK) return engine_exit(&import->run, status);
     import_print_reading(import);
     const json_t *warning = json_array_get(json_object_get(import->delivery.calibration, "warnings"), 0);
     if (warning == NULL || !option_given(import->invocation, OPTION_STRICT)) return COMMAND_DONE;
@@ -529,9 +542,9 @@ static int import_judge_model(struct import *import) {
 }
 
 static int import_show_layouts(struct import *import) {
-    layouts_print_warnings(&import->run.importer);
+    const enum status status = layouts_judge_guesses(&import->run.importer);
     if (import->is_dry && import->run.importer.layouts != NULL) layouts_print(import->run.importer.layouts, stderr);
-    return layout_options_save(&import->run);
+    return status == STATUS_OK ? layout_options_save(&import->run) : layout_options_refuse(&import->run, status);
 }
 
 static int import_send_file(struct import *import, const char *format, struct upload_reading *reading) {
@@ -563,7 +576,7 @@ static int import_calibrate(struct import *import, struct upload_reading *readin
     }
     enum status status = own_model_open(&import->run.importer, import->topic, files, &import->model);
     if (status != STATUS_OK) return layout_options_refuse(&import->run, status);
-    own_model_attach(import->model, reading);
+    own_model_attach(import->model, reading, option_given(import->invocation, OPTION_DESPITE_DRIFT));
     return COMMAND_DONE;
 }
 

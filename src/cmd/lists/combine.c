@@ -34,6 +34,7 @@ static const struct option_spec options[] = {
      0},
     {"by-class", NULL, "with --one-in: the bound holds within each true class", 0},
     {"answers", "FILE", "with --one-in: the known answers, instead of a column \"truth\"", 0},
+    {"despite-drift", NULL, "with --one-in: decide even if the new cases look unlike the known ones", 0},
     LAYOUT_OPTION_SPECS,
     LAYOUT_DRY_RUN_SPEC,
     {"tolerance", "NUMBER|PERCENT", "readings: how far honest ones may be apart, like 0.5 or 2%", 0},
@@ -181,10 +182,11 @@ static int combine_lists(struct engine_run *run, struct input *first) {
 static int combine_jury(struct engine_run *run, struct input *first) {
     const struct invocation *invocation = run->invocation;
     if (!option_given(invocation, COMBINE_ONE_IN))
-        return option_given(invocation, COMBINE_BY_CLASS) || option_given(invocation, COMBINE_ANSWERS)
+        return option_given(invocation, COMBINE_BY_CLASS) || option_given(invocation, COMBINE_DESPITE_DRIFT) ||
+                       option_given(invocation, COMBINE_ANSWERS)
                    ? command_misuse(
                          invocation,
-                         "--answers and --by-class are for a calibrated jury; add its odds, like --one-in 20")
+                         "--answers, --by-class and --despite-drift are for a calibrated jury; add its odds, like --one-in 20")
                    : combine_votes(run, first);
     for (uint32_t option = COMBINE_MIN_SUPPORT; option < COMBINE_HYPOTHESES; option++)
         if (option != COMBINE_KIND && option_given(invocation, option))

@@ -32,6 +32,7 @@ struct combined_block {
 struct combined_cases {
     struct predictions predictions;
     struct known_terms terms;
+    bool allows_drift;
     json_t *warnings;
     struct credimus_doubt shifts[MEMBERS_MAX];
     _Atomic bool has_new; /* cases; otherwise the table has the known ones */
@@ -55,6 +56,26 @@ static void combine_cases_find_shift(void *context, size_t j) {
     cases->shifts[j] = shift_find(&shift, lineup->classes, cases->terms.is_by_class);
 }
 
+/* As many drifted models as may lie only lose their odds, or else one liar could refuse every table. */
+static enum status combine_cases_judge_drift(struct importer *importer, struct combined_cases *cases) {
+    struct lineup *lineup = &cases->predictions.lineup;
+    uint32_t drifted = 0;
+    for (uint32_t j = 0; j < lineup->judges_count; j++) drifted += cases->shifts[j].code != CREDIMUS_DOUBT_NONE;
+    const bool refuses = !cases->allows_drift && drifted > quorum_minority(lineup->judges_count);
+    const char *fate = cases->allows_drift ? KNOWN_DRIFT_WAIVED
+                       : refuses           ? "so nothing was decided; " KNOWN_DRIFT_REMEDY
+                                           : KNOWN_DRIFT_WITHOUT_ODDS;
+    for (uint32_t j = 0; j < lineup->judges_count; j++) {
+        uint32_t *odds = lineup->judges[j].odds;
+        if (cases->shifts[j].code == CREDIMUS_DOUBT_NONE) continue;
+        known_warn_of_shift(&cases->terms, cases->shifts[j], json_string_value(cases->predictions.names[j]), fate,
+                            cases->warnings);
+        if (refuses) return known_refuse(importer, STATUS_CONFLICT, cases->warnings);
+        for (size_t at = 0; at < lineup->count && !cases->allows_drift; at++) odds[at] = odds[at] > 0;
+    }
+    return STATUS_OK;
+}
+
 static enum status combine_cases_cast(struct importer *importer, struct combined_cases *cases) {
     struct lineup *lineup = &cases->predictions.lineup;
     cases->terms.hypotheses = cases->predictions.hypotheses;
@@ -65,12 +86,11 @@ static enum status combine_cases_cast(struct importer *importer, struct combined
         struct lineup_judge *judge = &lineup->judges[j];
         const char *name = json_string_value(cases->predictions.names[j]);
         if (!known_cast(&cases->terms, lineup, judge, name, cases->warnings))
-            return known_refuse(importer, cases->warnings);
-        known_warn_of_shift(&cases->terms, cases->shifts[j], name, cases->warnings);
+            return known_refuse(importer, STATUS_MISSING, cases->warnings);
         free(judge->gaps);
         judge->gaps = NULL;
     }
-    return STATUS_OK;
+    return combine_cases_judge_drift(importer, cases);
 }
 
 static void combine_cases_put(void *context, size_t index) {
@@ -172,6 +192,7 @@ int combine_cases(struct engine_run *run, struct input *first) {
     struct combined_cases cases = {
         .predictions.hypotheses = evidence_list(option_text(invocation, COMBINE_HYPOTHESES, NULL), ','),
         .terms = {.one_in = (uint32_t)one_in, .is_by_class = option_given(invocation, COMBINE_BY_CLASS)},
+        .allows_drift = option_given(invocation, COMBINE_DESPITE_DRIFT),
         .warnings = json_array()};
     enum status status = predictions_load(&run->importer, invocation->arguments, invocation->arguments_count, first,
                                           option_text(invocation, COMBINE_ANSWERS, NULL), &cases.predictions);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "import/jury/layout_notes.h"
 #include "reader/evidence/logs.h"
 #include "reader/sniff.h"
 #include "text/scan.h"
@@ -187,9 +188,11 @@ static enum status pipe_take_line(struct pipe_follower *follower, struct slice l
     enum status status = follower->waiting.bytes < PIPE_WAITING_BYTES_MAX
                              ? pipe_convert(follower, line, &upload, &blame)
                              : blame_line(&blame, 0, STATUS_TOO_MANY, "too many lines wait for the member");
-    for (size_t i = 0; i < upload.count && status == STATUS_OK; i++)
+    const enum status judged = status == STATUS_OK ? layouts_judge_guesses(follower->importer) : STATUS_OK;
+    for (size_t i = 0; i < upload.count && status == STATUS_OK && judged == STATUS_OK; i++)
         upload_add_line(&follower->waiting, upload_line_at(&upload, i), follower->line);
     upload_free(&upload);
+    TRY(judged);
     blame.line = follower->line;
     if (status == STATUS_OK || scan_begins(line, "#")) return STATUS_OK;
     if (!follower->has_begun && (status == STATUS_CONFLICT || status == STATUS_MISSING))

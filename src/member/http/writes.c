@@ -528,6 +528,7 @@ static void answer_dry(struct request *request) {
     text_format(&text, "{\"dry_run\": true, \"accepted\": %" PRIu64 ", \"duplicates\": %" PRIu64, s->accepted,
                 s->duplicates);
     if (s->skips_late && s->late > 0) text_format(&text, ", \"late\": %" PRIu64, s->late);
+    if (s->different > 0) text_format(&text, ", \"different\": %" PRIu64, s->different);
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
 }

@@ -8,6 +8,8 @@
 #include "cmd/terminal/named_files.h"
 #include "import/jury/known.h"
 #include "reader/evidence/base_rates.h"
+#include "reader/guess/proposal.h"
+#include "reader/layout/layouts.h"
 
 enum status spot_advise_size(const struct spot_sample *sample, size_t cases, uint32_t *ret_size) {
     struct importer *importer = &sample->session->run.importer;
@@ -113,13 +115,25 @@ static enum status spot_check_reach(struct spot_sample *sample, bool is_advised)
                          sample->terms.one_in, reach, remedy);
 }
 
+/* A drawn sample's stamp fixes how the votes are read, so no option could settle a doubt about them any more. One without terms is
+ * older than the doubts, and keeps its table whatever they say of its answers too. */
+static enum status spot_read_votes(const struct spot_sample *sample, struct spot_votes *votes,
+                                   struct input *ret_certificate) {
+    const struct layouts *layouts = sample->session->run.importer.layouts;
+    proposal_waive_doubts(layouts->proposal, sample->sheet.count > 0);
+    const enum status status = spot_load_votes(votes, ret_certificate);
+    proposal_waive_doubts(layouts->proposal, sample->sheet.count > 0 && sample->sheet.terms.one_in == 0 &&
+                                                 ret_certificate->text == NULL);
+    return status;
+}
+
 enum status spot_draw_from_files(struct spot_sample *sample, struct spot_votes *votes,
                                  struct input *ret_certificate) {
     const struct invocation *invocation = sample->session->run.invocation;
     struct credimus_stamp *stamp = &sample->sheet.stamp;
     const bool is_advised = stamp->size == 0;
     sample->session->keeps_notes = true;
-    TRY(spot_load_votes(votes, ret_certificate));
+    TRY(spot_read_votes(sample, votes, ret_certificate));
     if (ret_certificate->text != NULL) return STATUS_OK;
     spot_show_progress(sample->session, 0, 2);
     if (is_advised || spot_only_draws(invocation) || spot_has_page(sample->session))

@@ -117,7 +117,7 @@ bool known_warn_of_record(struct known_terms *terms, const struct lineup *lineup
 }
 
 void known_warn_of_shift(const struct known_terms *terms, struct credimus_doubt finding, const char *name,
-                         json_t *warnings) {
+                         const char *fate, json_t *warnings) {
     if (finding.code == CREDIMUS_DOUBT_NONE) return;
     const char *answer = finding.answer >= 0 ? known_class(terms, (uint32_t)finding.answer) : "its answers";
     json_t *how =
@@ -125,10 +125,7 @@ void known_warn_of_shift(const struct known_terms *terms, struct credimus_doubt 
             ? json_sprintf("says %s in %.0f %% of them, against %.0f %%", answer, 100 * finding.found,
                            100 * finding.against)
             : json_sprintf("is %s of %s", finding.code == CREDIMUS_DOUBT_SURER ? "surer" : "less sure", answer);
-    known_warn(
-        warnings,
-        "the new cases look unlike the known ones: %s %s. The bound holds only for like cases. If the known answers are this model's latest, decide by a sample: credimus spot-check",
-        name, json_string_value(how));
+    known_warn(warnings, "the new cases look unlike the known ones: %s %s, %s", name, json_string_value(how), fate);
     json_decref(how);
 }
 
@@ -181,8 +178,8 @@ bool known_cast(struct known_terms *terms, const struct lineup *lineup, struct l
     return has_enough;
 }
 
-enum status known_refuse(struct importer *importer, const json_t *warnings) {
-    return importer_fail(importer, STATUS_MISSING, "%s",
+enum status known_refuse(struct importer *importer, enum status status, const json_t *warnings) {
+    return importer_fail(importer, status, "%s",
                          json_string_value(json_array_get(warnings, json_array_size(warnings) - 1)));
 }
 

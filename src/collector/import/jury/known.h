@@ -20,8 +20,13 @@ struct known_terms {
 /* False if the known answers are so few that voting is pointless. The last warning then says why. */
 bool known_warn_of_record(struct known_terms *terms, const struct lineup *lineup,
                           const struct conformal_calibration *calibration, const char *name, json_t *warnings);
+/* `fate` ends the sentence with what follows from the drift. */
+#define KNOWN_DRIFT_WAIVED       "so the bound may not hold"
+#define KNOWN_DRIFT_WITHOUT_ODDS "so its ballots lose their odds, unless you add --despite-drift"
+#define KNOWN_DRIFT_REMEDY                                                                                           \
+    "bring fresh known answers, decide by a sample (credimus spot-check), or add --despite-drift"
 void known_warn_of_shift(const struct known_terms *terms, struct credimus_doubt finding, const char *name,
-                         json_t *warnings);
+                         const char *fate, json_t *warnings);
 /* `repeated` of the new cases have the subject of a known one. */
 void known_warn_of_ids(uint64_t repeated, uint64_t known, uint64_t cases, json_t *warnings);
 /* Of known cases, or new ones, that no majority of the judges has. Returns how many others there are. */
@@ -35,7 +40,7 @@ bool known_cast(struct known_terms *terms, const struct lineup *lineup, struct l
                 json_t *warnings);
 
 /* Fails with the last of the warnings. */
-enum status known_refuse(struct importer *importer, const json_t *warnings);
+enum status known_refuse(struct importer *importer, enum status status, const json_t *warnings);
 void known_print_warnings(const struct importer *importer, const json_t *warnings, size_t from);
 /* Appends a sentence. */
 void known_warn(json_t *warnings, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -25,11 +25,20 @@ void layouts_meet(struct importer *importer, const struct input *input) {
         proposal_keep_head(importer->layouts->proposal, input->name, slice_of(input->text, input->bytes));
 }
 
-void layouts_print_warnings(const struct importer *importer) {
-    json_t *warnings = importer->layouts != NULL ? proposal_warnings(importer->layouts->proposal) : NULL;
+enum status layouts_judge_guesses(struct importer *importer) {
+    if (importer->layouts == NULL) return STATUS_OK;
+    json_t *warnings = proposal_warnings(importer->layouts->proposal);
     for (size_t i = 0; i < json_array_size(warnings); i++)
         importer_note(importer, "warning: %s", json_string_value(json_array_get(warnings, i)));
     (void)json_array_clear(warnings);
+    json_t *doubts = proposal_doubts(importer->layouts->proposal);
+    if (json_array_size(doubts) == 0) return STATUS_OK;
+    for (size_t i = 1; i < json_array_size(doubts); i++)
+        importer_note(importer, "%s", json_string_value(json_array_get(doubts, i)));
+    const enum status status =
+        importer_fail(importer, STATUS_CONFLICT, "%s", json_string_value(json_array_get(doubts, 0)));
+    (void)json_array_clear(doubts);
+    return status;
 }
 
 enum status layouts_conclude(struct importer *importer, enum status status) {
@@ -38,7 +47,8 @@ enum status layouts_conclude(struct importer *importer, enum status status) {
     if (importer->layouts == NULL) return status;
     if (status == STATUS_OK) {
         status = proposal_check_classes(importer->layouts, &file, &blame);
-        layouts_print_warnings(importer);
+        const enum status judged = layouts_judge_guesses(importer);
+        if (status == STATUS_OK) return judged;
     } else if (strstr(importer->error.text, "--map") != NULL) {
         /* Every refusal that the classes can cause offers that option. */
         file = proposal_find_odd_file(importer->layouts, &importer->guide, &blame);

@@ -14,7 +14,8 @@ json_t *layouts_find_classes(struct importer *importer, const struct input *inpu
 void layouts_meet(struct importer *importer, const struct input *input);
 /* Takes what reading all files came to. Makes the checks that span them, or blames the odd file for a refusal. */
 enum status layouts_conclude(struct importer *importer, enum status status) MUST_USE;
-void layouts_print_warnings(const struct importer *importer);
+/* Prints the warnings about what was read since the last call. STATUS_CONFLICT if a guess is in doubt. */
+enum status layouts_judge_guesses(struct importer *importer) MUST_USE;
 
 /* After a refusal: gives the draft a layout for this file too, if it has none. Nothing is said, and the error stays. `hypotheses` may be NULL. */
 void layouts_draft(const struct importer *importer, const char *place, const json_t *hypotheses, bool is_answers);

@@ -38,6 +38,8 @@ struct own_model {
     struct conformal_calibration calibration;
     struct shift shift;
     bool is_shifted; /* and the user was told */
+    bool allows_drift;
+    bool is_stripped; /* a whole file's ballots have lost their odds */
     uint64_t cases, sure, repeated;
     json_t *warnings;
     struct text line;
@@ -150,7 +152,7 @@ static enum status own_model_measure(struct own_model *model, const json_t *topi
             input.name);
     lineup_calibrate(&model->known, model->known.judges, model->terms.is_by_class, &model->calibration);
     if (!known_warn_of_record(&model->terms, &model->known, &model->calibration, input.name, model->warnings))
-        return known_refuse(importer, model->warnings);
+        return known_refuse(importer, STATUS_MISSING, model->warnings);
     known_print_warnings(importer, model->warnings, 0);
     lineup_begin_shift(&model->known, model->known.judges, &model->shift);
     return STATUS_OK;
@@ -198,10 +200,11 @@ static unsigned own_model_percent(uint64_t part, uint64_t whole) {
 
 /* New cases. */
 
-static void own_model_check_shift(struct own_model *model) {
+static void own_model_check_shift(struct own_model *model, bool strips_odds) {
     const size_t before = json_array_size(model->warnings);
     const struct credimus_doubt finding = shift_find(&model->shift, model->known.classes, model->terms.is_by_class);
-    if (!model->is_shifted) known_warn_of_shift(&model->terms, finding, "this model", model->warnings);
+    const char *fate = strips_odds ? KNOWN_DRIFT_WITHOUT_ODDS : KNOWN_DRIFT_WAIVED;
+    if (!model->is_shifted) known_warn_of_shift(&model->terms, finding, "this model", fate, model->warnings);
     model->is_shifted = finding.code != CREDIMUS_DOUBT_NONE;
     known_print_warnings(model->importer, model->warnings, before);
     if (before >= OWN_MODEL_WARNINGS_MAX) (void)json_array_remove(model->warnings, before);
@@ -269,19 +272,22 @@ static enum status own_model_take_case(void *context, const struct prediction *r
     const struct conformal_guess guess = predictions_guess(row, model->known.classes);
     const struct conformal_ballot unbacked =
         conformal_guess_abstains(guess) ? CONFORMAL_NO_BALLOT : (struct conformal_ballot){guess.answer, 1};
-    const struct conformal_ballot ballot =
-        model->known.count > 0 ? conformal_cast(&model->calibration, guess) : unbacked;
+    const struct conformal_ballot ballot = model->known.count > 0 && (!model->is_shifted || model->allows_drift)
+                                               ? conformal_cast(&model->calibration, guess)
+                                               : unbacked;
     upload_add_line(upload, own_model_line(model, row->subject, ballot, guess.gap), row->line);
     model->cases++;
     if (model->known.count == 0) return STATUS_OK;
     shift_add(&model->shift, guess);
     model->sure += ballot.odds >= model->needed;
     model->repeated += dictionary_find(&model->subjects, row->subject) != NULL;
-    if (model->cases % OWN_MODEL_STRETCH == 0 && model->reading->memory != NULL) own_model_check_shift(model);
+    if (model->cases % OWN_MODEL_STRETCH == 0 && model->reading->memory != NULL)
+        own_model_check_shift(model, !model->allows_drift);
     return STATUS_OK;
 }
 
-void own_model_attach(struct own_model *model, struct upload_reading *reading) {
+void own_model_attach(struct own_model *model, struct upload_reading *reading, bool allows_drift) {
+    model->allows_drift = allows_drift;
     model->reading = reading;
     reading->predict = own_model_take_case;
     reading->belief = NULL;
@@ -290,6 +296,42 @@ void own_model_attach(struct own_model *model, struct upload_reading *reading) {
     if (model->known.count == 0) return;
     reading->shares_guide = own_model_shares_guide(reading->guide);
     reading->precedent = &model->precedent;
+}
+
+/* A quote in a subject is escaped, so the key is found only where own_model_line has put it. */
+static void own_model_strip_odds(struct own_model *model, struct upload *ballots) {
+    static const char key[] = ",\"odds\":";
+    struct upload stripped = {0};
+    struct text *line = &model->line;
+    for (size_t i = 0; i < ballots->count; i++) {
+        const struct slice old = upload_line_at(ballots, i);
+        const uint8_t *odds = memmem(old.data, old.bytes, key, strlen(key));
+        size_t at = odds != NULL ? (size_t)(odds - old.data) + strlen(key) : old.bytes;
+        line->bytes = 0;
+        text_put(line, old.data, at);
+        if (odds != NULL) text_put_text(line, "1");
+        while (at < old.bytes && old.data[at] >= '0' && old.data[at] <= '9') at++;
+        text_put(line, old.data + at, old.bytes - at);
+        CHECK(!line->failed);
+        upload_add_line(&stripped, slice_of(line->data, line->bytes), ballots->lines[i].line);
+    }
+    upload_free(ballots);
+    *ballots = stripped;
+    model->sure = 0;
+    model->is_stripped = true;
+}
+
+enum status own_model_judge_drift(struct own_model *model, struct upload *ballots) {
+    if (model->known.count == 0 || model->allows_drift) return STATUS_OK;
+    const struct credimus_doubt finding = shift_find(&model->shift, model->known.classes, model->terms.is_by_class);
+    if (finding.code == CREDIMUS_DOUBT_NONE) return STATUS_OK;
+    if (model->has_checkers) {
+        own_model_strip_odds(model, ballots);
+        return STATUS_OK;
+    }
+    known_warn_of_shift(&model->terms, finding, "this model", "so nothing was cast; " KNOWN_DRIFT_REMEDY,
+                        model->warnings);
+    return known_refuse(model->importer, STATUS_CONFLICT, model->warnings);
 }
 
 static void own_model_compare(struct own_model *model) {
@@ -302,7 +344,7 @@ static void own_model_compare(struct own_model *model) {
     const size_t before = json_array_size(model->warnings);
     known_warn_of_ids(model->repeated, model->subjects.count, model->cases, model->warnings);
     known_print_warnings(model->importer, model->warnings, before);
-    own_model_check_shift(model);
+    own_model_check_shift(model, model->is_stripped);
 }
 
 json_t *own_model_report(struct own_model *model) {

@@ -25,8 +25,12 @@ enum status own_model_open(struct importer *importer, const json_t *topic, struc
 /* NULL is ignored. */
 void own_model_close(struct own_model *model);
 
-/* From now on, each row of that reading becomes a line with its ballot. */
-void own_model_attach(struct own_model *model, struct upload_reading *reading);
+/* From now on, each row of that reading becomes a line with its ballot. Unless drift is allowed, a pipe's ballots have no
+ * odds for as long as its cases look unlike the known ones. */
+void own_model_attach(struct own_model *model, struct upload_reading *reading, bool allows_drift);
+/* For a whole file, before it is cast. Drift that is not allowed gives STATUS_CONFLICT. A jury with checkers needs the ballots for its
+ * spot check, so there they only lose their odds. */
+enum status own_model_judge_drift(struct own_model *model, struct upload *ballots) MUST_USE;
 /* Says how often the model was sure enough in those rows, and whether they were like the known ones. Returns the same as a
  * new object. */
 json_t *own_model_report(struct own_model *model);

@@ -168,6 +168,16 @@ const char *deliver_so_far(const struct delivery *delivery) {
                : "part of the file was submitted; import it again for the rest";
 }
 
+/* An id that comes again with another ballot is most likely another case, which would get the earlier one's verdict. */
+enum status deliver_judge_different(const struct delivery *delivery, const char *fate) {
+    if (delivery->different == 0 || delivery->keeps_earlier) return STATUS_OK;
+    return importer_fail(delivery->importer, STATUS_DUPLICATE_OBSERVATION,
+                         "%ss that differ from this member's earlier ones: %" PRIu64
+                         "; give new %ss new ids, or add --keep-earlier if they are the same ones; %s",
+                         delivery->is_station ? "report" : "ballot", delivery->different,
+                         delivery->is_station ? "question" : "case", fate);
+}
+
 /* Programs read the line on standard output, so it keeps its beginning. */
 static void deliver_print(const struct delivery *delivery) {
     (void)printf("%" PRIu64 " item%s accepted: %s", delivery->accepted, tally_plural(delivery->accepted),
@@ -195,7 +205,7 @@ static void deliver_print_cases(const struct delivery *delivery) {
     if (late > 0) (void)printf(", %" PRIu64 " too late", late);
     if (lost > 0) (void)printf(", %" PRIu64 " refused", lost);
     (void)putchar('\n');
-    if (delivery->different > 0)
+    if (delivery->different > 0 && delivery->keeps_earlier)
         importer_note(delivery->importer,
                       "warning: %ss that differ from this member's earlier ones: %" PRIu64
                       ". The earlier ones count, since a %s can't be changed",
@@ -216,6 +226,7 @@ static void deliver_warn_if_nothing(const struct delivery *delivery) {
 }
 
 enum status deliver_report(const struct delivery *delivery, const struct tally *tally) {
+    TRY(deliver_judge_different(delivery, "the others were submitted"));
     if (delivery->importer->is_json)
         tally_print_json(
             tally, delivery->importer,

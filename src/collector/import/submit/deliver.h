@@ -27,6 +27,7 @@ struct delivery {
     uint64_t former;     /* ballots on cases of an ended jury */
     uint64_t different;  /* duplicates that are not the ballot that counts */
     json_t *calibration; /* borrowed, for the report to a calibrated jury's member: from own_model_report */
+    bool keeps_earlier;  /* those are then no failure */
     bool has_warned;
     bool enough; /* all items reached `ack` */
 };
@@ -56,6 +57,8 @@ enum status deliver_send(struct delivery *delivery, enum delivery_kind kind, str
  * delivery to find. */
 enum status deliver_drop_late(struct delivery *delivery, struct upload *upload, size_t from, uint64_t *late);
 bool deliver_is_late(const json_t *refusal);
+/* STATUS_DUPLICATE_OBSERVATION if some were `different`, unless that is waived. `fate` says what became of the others. */
+enum status deliver_judge_different(const struct delivery *delivery, const char *fate) MUST_USE;
 /* How a message about a refused request ends. */
 const char *deliver_so_far(const struct delivery *delivery);
 /* Prints the totals. Fails without a sentence if they fall short of what was requested. */

@@ -68,6 +68,7 @@ static enum status votes_send_piece(struct delivery *delivery, const char *name,
         status = votes_refuse(delivery, name, upload, from, &reply);
     } else if (is_dry) {
         delivery->skipped += to - from - accepted - (uint64_t)reply_whole(reply.json, "duplicates");
+        delivery->different += (uint64_t)reply_whole(reply.json, "different");
         deliver_step(delivery, lines.bytes);
     } else {
         deliver_count(delivery, &reply, lines.bytes);
@@ -90,5 +91,5 @@ enum status votes_send(struct delivery *delivery, const char *name, const struct
         status = votes_send_piece(delivery, name, upload, from, to, is_dry);
     }
     deliver_hide(delivery);
-    return status;
+    return status == STATUS_OK && is_dry ? deliver_judge_different(delivery, "nothing was submitted") : status;
 }

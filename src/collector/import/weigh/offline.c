@@ -74,7 +74,7 @@ enum status input_grouped_rows(struct importer *importer, struct input *input, s
     if (status != STATUS_OK && input->bytes == 0) return importer_fail(importer, status, "%s is empty", input->name);
     if (status != STATUS_OK) return input_refuse(importer, input->name, status, &blame, "");
     importer->choices_met |= reading->choices_met;
-    layouts_print_warnings(importer);
+    TRY(layouts_judge_guesses(importer));
     input_note_unanswered(importer, reading);
     tally_add_evidence(&tally, reading);
     if (upload_takes_written(reading)) { /* only the receiver knows which rows count */

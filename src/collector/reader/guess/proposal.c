@@ -18,6 +18,7 @@ struct proposal_review *proposal_open(void) {
     struct proposal_review *proposal = calloc(1, sizeof *proposal);
     CHECK(proposal != NULL);
     proposal->warnings = json_array();
+    proposal->doubts = json_array();
     proposal->heads = json_object();
     proposal->spellings = json_object();
     return proposal;
@@ -27,6 +28,7 @@ void proposal_close(struct proposal_review *proposal) {
     for (size_t i = 0; i < proposal->count; i++) free(proposal->files[i].name);
     for (uint32_t i = 0; i < proposal->orders_count; i++) proposal_free_order(proposal->orders[i]);
     json_decref(proposal->warnings);
+    json_decref(proposal->doubts);
     json_decref(proposal->heads);
     json_decref(proposal->spellings);
     dictionary_free(&proposal->answers);
@@ -38,6 +40,14 @@ void proposal_close(struct proposal_review *proposal) {
 void proposal_doubt_classes(struct proposal_review *proposal) { proposal->doubts_classes = true; }
 
 json_t *proposal_warnings(struct proposal_review *proposal) { return proposal->warnings; }
+
+json_t *proposal_doubts(struct proposal_review *proposal) {
+    return proposal->waives_doubts ? proposal->warnings : proposal->doubts;
+}
+
+void proposal_waive_doubts(struct proposal_review *proposal, bool are_waived) {
+    proposal->waives_doubts = are_waived;
+}
 
 struct names proposal_shown(struct slice name) {
     struct names shown = {""};
@@ -70,20 +80,25 @@ void proposal_warn(struct proposal_review *proposal, json_t *sentence) {
     (void)json_array_append_new(proposal->warnings, sentence);
 }
 
-void proposal_warn_of_column(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i,
-                             const char *doubt, enum column_role role) {
+void proposal_doubt(struct proposal_review *proposal, json_t *sentence) {
+    (void)json_array_append_new(proposal_doubts(proposal), sentence);
+}
+
+void proposal_remark_on_column(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i,
+                               void (*say)(struct proposal_review *proposal, json_t *sentence), const char *remark,
+                               enum column_role role) {
     struct blame advice = {0};
     if (reading->layouts == NULL || row->number > 0) return;
     advice_column(&advice, role, row->record->columns[i]);
-    proposal_warn(reading->layouts->proposal,
-                  json_sprintf("%s: the column \"%s\" %s %s", reading->name,
-                               proposal_shown(row->record->columns[i].name).text, doubt, advice.text));
+    say(reading->layouts->proposal,
+        json_sprintf("%s: the column \"%s\" %s %s", reading->name, proposal_shown(row->record->columns[i].name).text,
+                     remark, advice.text));
 }
 
 /* One file. */
 
 /* Under "hallucination", some tools write true where they have found one, and others where that check has passed. */
-static void proposal_warn_of_flaw(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i) {
+static void proposal_doubt_flaw(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i) {
     const json_t *classes = row->terms.hypotheses;
     const struct survey_column *column = row->surveyed[i];
     const enum column_role role = row->roles[i];
@@ -97,12 +112,13 @@ static void proposal_warn_of_flaw(const struct evidence_row *row, const struct u
         vote_mapped(classes, reading->guide, column->column) != PLAIN_NO_VOTE)
         return;
     advice_map(&advice, column->column, slice_of_text("1"), (const char *)row->layout.names[1 - one].data);
-    proposal_warn(
+    advice_add(&advice, " if they mark the flaw, or else ");
+    advice_map(&advice, column->column, slice_of_text("1"), (const char *)row->layout.names[one].data);
+    proposal_doubt(
         reading->layouts->proposal,
-        json_sprintf(
-            "%s: the column \"%s\" is named after a flaw, but its 1 and true count for \"%s\". If they mark the flaw, add %s",
-            reading->name, proposal_shown(column->column.name).text, (const char *)row->layout.names[one].data,
-            advice.text));
+        json_sprintf("%s: the column \"%s\" is named after a flaw, but its 1 and true would count for \"%s\"; add %s",
+                     reading->name, proposal_shown(column->column.name).text,
+                     (const char *)row->layout.names[one].data, advice.text));
 }
 
 /* Few words that come again and again. Where the user has named the classes, they must be those. */
@@ -117,7 +133,7 @@ static bool proposal_could_hold_votes(const struct evidence_row *row, const stru
 }
 
 /* Votes that no heading names may be any other columns of a few values, such as two systems' numbers beside the winner. */
-static void proposal_warn_of_other_votes(const struct evidence_row *row, const struct upload_reading *reading) {
+static void proposal_doubt_other_votes(const struct evidence_row *row, const struct upload_reading *reading) {
     struct names votes = {""};
     struct blame doubt;
     uint32_t other = 0;
@@ -133,26 +149,30 @@ static void proposal_warn_of_other_votes(const struct evidence_row *row, const s
     }
     while (other < row->record->count && !proposal_could_hold_votes(row, reading, other)) other++;
     if (votes.text[0] == '\0' || other == row->record->count) return;
-    (void)blame_line(&doubt, 0, STATUS_OK,
-                     "is passed over, and only their values make votes of %s. If it has the votes, add", votes.text);
-    proposal_warn_of_column(row, reading, other, doubt.text, COLUMN_VOTE);
+    (void)blame_line(
+        &doubt, 0, STATUS_OK,
+        "is passed over, and only their values make votes of %s; give it to --column ignore, or if it has the votes, add",
+        votes.text);
+    proposal_remark_on_column(row, reading, other, proposal_doubt, doubt.text, COLUMN_VOTE);
 }
 
-static void proposal_warn_of_exports(const struct evidence_row *row, const struct upload_reading *reading) {
+static void proposal_doubt_exports(const struct evidence_row *row, const struct upload_reading *reading) {
     const uint32_t status = exports_find_work(row->record).status, id = row->layout.places[COLUMN_SUBJECT];
     const bool is_told = row->layout.pinned != NULL || guide_assigns(reading->guide, COLUMN_SUBJECT);
+    enum column_role role;
     if (row->number > 0) return;
     if (reading->wants_answers && !is_told && id != LAYOUT_NONE && row->record->columns[id].number == 0 &&
         scan_is(row->record->columns[id].name, "id") && exports_is_of_studio(row->record) &&
         layouts_role_in_votes(reading->layouts, slice_of_text("annotation_id")).bytes +
                 layouts_role_in_votes(reading->layouts, slice_of_text("completed_by")).bytes ==
             0)
-        proposal_warn(
+        proposal_doubt(
             reading->layouts->proposal,
             json_sprintf(
-                "%s: in JSON-MIN, Label Studio overwrites a task's own \"id\" with its number, so the answers may land on other cases. Export CSV or JSON, or if the numbers are the cases' ids, add --column subject=id",
+                "%s: in JSON-MIN, Label Studio overwrites a task's own \"id\" with its number, so the answers may land on other cases; export CSV or JSON, or if the numbers are the cases' ids, add --column subject=id",
                 reading->name));
     if (reading->wants_answers || status == LAYOUT_NONE ||
+        guide_role(reading->guide, row->record->columns[status], &role) ||
         reading->guide->choices.count + row->layout.choices.count > 0)
         return;
     const struct dictionary *words = &row->surveyed[status]->words;
@@ -161,7 +181,9 @@ static void proposal_warn_of_exports(const struct evidence_row *row, const struc
         if (!scan_is(dictionary_text(entry), "rejected")) continue;
         advice_only(&advice, row->record->columns[status],
                     slice_of_text(exports_is_of_studio(row->record) ? "accepted" : "Approved"));
-        proposal_warn(
+        advice_add(&advice, ", or to keep it, ");
+        advice_column(&advice, COLUMN_IGNORE, row->record->columns[status]);
+        (row->layout.pinned != NULL ? proposal_warn : proposal_doubt)(
             reading->layouts->proposal,
             json_sprintf("%s: rejected work counts as votes; to leave it out, add %s", reading->name, advice.text));
         return;
@@ -174,23 +196,24 @@ static void proposal_warn_of_columns(const struct evidence_row *row, const struc
         !row->has[COLUMN_CONFIDENCE] && !row->has[COLUMN_PROBABILITY] && !row->has[COLUMN_LOGLIK];
     for (uint32_t i = 0; i < row->record->count; i++) {
         const struct survey_column *column = row->surveyed[i];
-        proposal_warn_of_flaw(row, reading, i);
+        proposal_doubt_flaw(row, reading, i);
         if (row->is_given[i]) continue;
         /* Prodigy keeps the labels that the annotator has turned down. */
         if (row->roles[i] == COLUMN_REMARK && scan_is(column->name, "answer") &&
             dictionary_find(&column->words, slice_of_text("reject")) != NULL &&
             reading->guide->choices.count + row->layout.choices.count == 0)
-            proposal_warn_of_column(
-                row, reading, i, "rejects some rows, which still count. Add --only answer=accept, or", COLUMN_IGNORE);
+            proposal_remark_on_column(row, reading, i, proposal_doubt,
+                                      "rejects some rows, which would still count; add --only answer=accept, or",
+                                      COLUMN_IGNORE);
         if (reading->wants_answers) continue;
         if (row->spreads > 1 && row->roles[i] == COLUMN_VOTE &&
             words_occur(column->name, "final|overall|maj|majority|consensus|aggregate*|adjudicated|corrected"))
-            proposal_warn_of_column(row, reading, i, "counts as a judge, but may sum up the others. If it does, add",
-                                    COLUMN_IGNORE);
+            proposal_remark_on_column(row, reading, i, proposal_warn,
+                                      "counts as a judge, but may sum up the others. If it does, add", COLUMN_IGNORE);
         if (reading->wants_scores && lacks_numbers && row->roles[i] == COLUMN_REMARK &&
             column->kind == HEADING_PREDICTION && survey_has_shares(column))
-            proposal_warn_of_column(row, reading, i, "is passed over. If it says how sure the label is, add",
-                                    COLUMN_CONFIDENCE);
+            proposal_remark_on_column(row, reading, i, proposal_warn,
+                                      "is passed over. If it says how sure the label is, add", COLUMN_CONFIDENCE);
     }
 }
 
@@ -207,8 +230,8 @@ enum status proposal_check_columns(struct evidence_row *row, const struct upload
     proposal->has_usual_pair = vote_has_synonyms(row->terms.hypotheses);
     proposal->keeps_digits = reading->guide->keeps_digits;
     proposal_warn_of_columns(row, reading);
-    proposal_warn_of_other_votes(row, reading);
-    proposal_warn_of_exports(row, reading);
+    proposal_doubt_other_votes(row, reading);
+    proposal_doubt_exports(row, reading);
     proposal_watch_places(proposal, row, reading);
     return STATUS_OK;
 }

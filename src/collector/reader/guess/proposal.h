@@ -5,8 +5,8 @@
  * 3. Where nobody has named the classes, words that the answers or most members tell apart are not one class.
  * 4. No minority of the files names the classes against the others.
  *
- * Invariant: a check never changes how a file is read. It refuses on evidence in the files, and names the options that settle it; a
- * mere doubt is a warning. Only the second applies to pinned layouts, since it is about rows. */
+ * Invariant: a check never changes how a file is read. It refuses on evidence in the files, and names the options that settle it. So
+ * does a **doubt** that could change a vote or an answer; any other is a warning. Only the second applies to pinned layouts, since it is about rows. */
 #ifndef READER_PROPOSAL_H
 #define READER_PROPOSAL_H
 
@@ -31,6 +31,10 @@ const char *proposal_find_odd_file(const struct layouts *layouts, const struct g
 
 /* An array of sentences, which the caller may empty. */
 json_t *proposal_warnings(struct proposal_review *proposal);
+/* The same for the doubts, any of which must refuse the run. */
+json_t *proposal_doubts(struct proposal_review *proposal);
+/* While they are waived, new doubts are only warnings. */
+void proposal_waive_doubts(struct proposal_review *proposal, bool are_waived);
 
 /* The rest is private to this room, and follows the reading of one file. Without layouts, only the first check is made. */
 

@@ -228,12 +228,13 @@ static void rivals_warn(const struct upload_reading *reading, const struct rival
     (void)blame_line(&text, 0, STATUS_OK, "the column \"%s\" is taken for the truth, although ",
                      proposal_shown(truth->column->column.name).text);
     if (doubt == truth)
-        advice_add(&text, "it is headed like a prediction. If it is the truth, add ");
+        advice_add(&text, "it is headed like a prediction; if it is the truth, add ");
     else
         advice_add(&text, "\"%s\" may correct or grade it. If it is the truth, add ",
                    proposal_shown(doubt->column->column.name).text);
     advice_column(&text, COLUMN_TRUTH, truth->column->column);
-    proposal_warn(reading->layouts->proposal, json_sprintf("%s: %s", reading->name, text.text));
+    (doubt == truth ? proposal_doubt : proposal_warn)(reading->layouts->proposal,
+                                                      json_sprintf("%s: %s", reading->name, text.text));
 }
 
 /* A prediction beside our own heading "truth" is the manual's format, and one that no member's votes can be compared with may be a member's. Those

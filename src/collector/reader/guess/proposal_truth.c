@@ -109,17 +109,16 @@ static struct rival_signs proposal_signs_of(const struct evidence_row *row, cons
 }
 
 /* The members' words say nothing of what the checker means by 1. */
-static void proposal_warn_of_digits(const struct evidence_row *row, const struct upload_reading *reading,
-                                    uint32_t i) {
+static void proposal_doubt_digits(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i) {
     const uint32_t one = row->layout.classes[i];
     if (reading->layouts == NULL || !reading->layouts->proposal->doubts_classes || !reading->wants_answers ||
         row->number > 0 || one == PLAIN_NO_VOTE || !survey_has_flags(row->surveyed[i]) ||
         one == vote_affirmed(row->terms.hypotheses, row->record->names[i], true) ||
         one == vote_mapped(row->terms.hypotheses, reading->guide, row->record->columns[i]))
         return;
-    proposal_warn(reading->layouts->proposal,
-                  json_sprintf("%s: 1 and true are taken for \"%s\"; say what they mean with --map 1=CLASS",
-                               reading->name, (const char *)row->layout.names[one].data));
+    proposal_doubt(reading->layouts->proposal,
+                   json_sprintf("%s: 1 and true are taken for \"%s\"; say what they mean with --map 1=CLASS",
+                                reading->name, (const char *)row->layout.names[one].data));
 }
 
 enum status proposal_check_truth(struct evidence_row *row, const struct upload_reading *reading,
@@ -134,7 +133,7 @@ enum status proposal_check_truth(struct evidence_row *row, const struct upload_r
             return blame_line(
                 ret_blame, row->record->line, STATUS_MISSING,
                 "no one column has the answers, and a model's scores are no truth; name it with --column truth=NAME");
-    if (chosen != LAYOUT_NONE) proposal_warn_of_digits(row, reading, chosen);
+    if (chosen != LAYOUT_NONE) proposal_doubt_digits(row, reading, chosen);
     if (chosen == LAYOUT_NONE || row->is_given[chosen]) return STATUS_OK;
     const struct survey_column *truth = row->surveyed[chosen];
     const bool is_vote = row->roles[chosen] == COLUMN_VOTE && !proposal_is_called_truth(truth);
@@ -146,9 +145,9 @@ enum status proposal_check_truth(struct evidence_row *row, const struct upload_r
                                : (struct rival_signs){.is_predicted = is_vote && proposal_is_predicted(truth)};
     proposal_watch_rivals(row, chosen, signs);
     if (is_vote && (row->has[COLUMN_LOGLIK] || (truth->partner != NULL && truth->partner->fractions > 0)))
-        proposal_warn_of_column(
-            row, reading, chosen,
-            "is taken for the truth, but has a score, as a model's label does. If it is the truth, add",
+        proposal_remark_on_column(
+            row, reading, chosen, proposal_doubt,
+            "is taken for the truth, but has a score, as a model's label does; if it is the truth, add",
             COLUMN_TRUTH);
     return STATUS_OK;
 }

@@ -151,8 +151,8 @@ enum status proposal_check_counts(const struct evidence_row *row, struct blame *
         "the rows have the same sum, so the columns seem to be classes with a count of votes each; if so, add --scores counts; if they are judges, name the classes with --hypotheses");
 }
 
-/* The advice has all frequent words, since one of them alone would leave the others to abstain. */
-static void proposal_warn_of_abstentions(const struct layouts *layouts) {
+/* The advice has all frequent words, since one of them alone would leave the others to abstain. A word that only hesitates is seldom a class. */
+static void proposal_doubt_abstentions(const struct layouts *layouts) {
     json_t *classes = json_copy(layouts->classes), *count;
     const char *word;
     json_object_foreach(layouts->abstentions, word, count) {
@@ -163,10 +163,12 @@ static void proposal_warn_of_abstentions(const struct layouts *layouts) {
     }
     for (size_t i = json_array_size(layouts->classes); i < json_array_size(classes); i++) {
         word = json_string_value(json_array_get(classes, i));
-        proposal_warn(
+        const bool is_hesitant =
+            words_are(slice_of_text(word), "unsure|not sure|uncertain|unclear|undecided|unknown");
+        (is_hesitant ? proposal_warn : proposal_doubt)(
             layouts->proposal,
             json_sprintf(
-                "%lld votes say \"%s\", and abstain. If that is a class, add --hypotheses '%s'; if not, name the others alone",
+                "%lld votes say \"%s\", and abstain; if that is a class, add --hypotheses '%s', and if not, name the others alone",
                 json_integer_value(json_object_get(layouts->abstentions, word)), word, proposal_list(classes).text));
     }
     json_decref(classes);
@@ -183,6 +185,6 @@ enum status proposal_check_words(struct layouts *layouts, size_t members, const 
         *ret_file = found->name;
         return proposal_refuse_merged(found, layouts->classes, ret_blame);
     }
-    proposal_warn_of_abstentions(layouts);
+    proposal_doubt_abstentions(layouts);
     return STATUS_OK;
 }

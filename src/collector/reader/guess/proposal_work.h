@@ -30,7 +30,8 @@ struct proposal_file {
 
 struct proposal_review {
     bool doubts_classes, has_usual_pair, keeps_digits, answers_name_classes;
-    json_t *warnings, *heads;
+    bool waives_doubts;
+    json_t *warnings, *doubts, *heads;
     json_t *spellings;                 /* how often each label has come in the members' first rows */
     struct proposal_file *files, file; /* the earlier ones, and the one that is being read */
     size_t count;
@@ -52,9 +53,11 @@ uint64_t proposal_times(const json_t *counts, const char *word);
 void proposal_count(json_t *counts, const char *word, uint64_t times);
 /* Takes the reference. */
 void proposal_warn(struct proposal_review *proposal, json_t *sentence);
-/* The doubt ends where the option that gives column `i` that role can follow. */
-void proposal_warn_of_column(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i,
-                             const char *doubt, enum column_role role);
+void proposal_doubt(struct proposal_review *proposal, json_t *sentence);
+/* `say` is one of those two. The remark ends where the option that gives column `i` that role can follow. */
+void proposal_remark_on_column(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i,
+                               void (*say)(struct proposal_review *proposal, json_t *sentence), const char *remark,
+                               enum column_role role);
 
 /* proposal_truth.c. LAYOUT_NONE if no one column has the truth. */
 uint32_t proposal_truth_column(const struct evidence_row *row, const struct upload_reading *reading);

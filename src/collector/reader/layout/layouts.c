@@ -314,9 +314,12 @@ void layouts_end_file(const struct upload_reading *reading, struct label_list *l
     if (labels->interpreted_line > 0) (void)snprintf(line, sizeof line, ":%" PRIu64, labels->interpreted_line);
     (void)blame_line(
         &warning, 0, STATUS_OK,
-        "%.200s%s: --layout does not list its labels, so this reads %s. If that is right, add --save-layout once, and use the new file",
+        "%.200s%s: --layout does not list its labels, so this reads %s; if that is right, add --save-layout once, and use the new file",
         reading->name, line, labels->interpreted);
-    MUST(json_array_append_new(proposal_warnings(reading->layouts->proposal), json_string(warning.text)));
+    /* Whoever has the labels listed has asked to see this reading. */
+    MUST(json_array_append_new(
+        (reading->layouts->lists_labels ? proposal_warnings : proposal_doubts)(reading->layouts->proposal),
+        json_string(warning.text)));
     labels->interpreted[0] = '\0';
 }
 
