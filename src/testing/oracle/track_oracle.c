@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "machine/questions/packed_steps.h"
 #include "machine/questions/track_reads.h"
 #include "machine/topic_reads.h"
 #include "wire/juries/docket.h"
@@ -295,6 +296,10 @@ static const char *plain_seal(struct track_oracle *oracle, const struct machine 
     if (!quorum_met(member_set_count(&seal->counted), roster_heads(roster), roster->threshold))
         return is_kept || seal->reason != REASON_NO_QUORUM ? "a question without a quorum" : NULL;
     if (!is_kept) return "a question with a quorum is not due";
+    uint8_t steps[MEMBERS_MAX * TRACK_HYPOTHESES_MAX];
+    packed_steps_unpack(kept.steps, oracle->hypotheses_count, steps);
+    kept.steps = slice_of(steps, (size_t)packed_steps_places(kept.steps.bytes, oracle->hypotheses_count) *
+                                     oracle->hypotheses_count);
     for (size_t m = 0; m < kept.steps.bytes / oracle->hypotheses_count; m++)
         if (!plain_has_reported(oracle, seal, (uint32_t)m, kept.steps.data + m * oracle->hypotheses_count))
             return "a question's evidence";
