@@ -103,8 +103,8 @@ def race_verify(count: int, binary: str, older: ModuleType, runs: int) -> None:
     with Cluster(count, binary, rules=8) as cluster:
         members = [credimus.Member(member.directory) for member in cluster.members]
         for case in range(CERTIFICATES):
-            for member in members:
-                question = member.ask("Worn?", ["yes", "no"], subject=f"pump {case}", wait_for_all=True)
+            question = members[0].ask(f"Is pump {case} worn?", ["yes", "no"], wait_for_all=True)
+            cluster.settle()
             for member in members:
                 member.tell(question, "all", llr=9, ack="final" if member is members[-1] else "local")
             files.append(members[-1].certificate(question))

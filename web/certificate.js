@@ -16,7 +16,7 @@ const RETRY_MS_MAX = 20000;
 
 const BADGES = {
   good: ['✓', 'Verified in your browser'], unpinned: ['✓', 'Signatures are valid'], bad: ['✗', 'Verification failed'],
-  wait: ['…', 'Not verified yet'], none: ['–', 'Cannot be verified here'],
+  unfit: ['!', 'Valid, but do not act on it'], wait: ['…', 'Not verified yet'], none: ['–', 'Cannot be verified here'],
 };
 
 /** @type {Map<string, {check: Check, retryMs: number, waitMs: number}>} */

@@ -86,5 +86,6 @@ export async function stepHistory(found) {
   const jury = await provenJury(found, record.topic);
   insist(jury?.checks && jury.cases.since === record.jury && jury.checks.ended >= record.number, 'it lacks the history of its jury’s spot checks');
   check.history = { ended: Number(jury.checks.ended), lapsed: Number(jury.checks.lapsed), lapsed_cases: Number(jury.checks.lapsedCases) };
+  check.caseload = { pending: Number(jury.cases.pending), lapsed: Number(jury.cases.lapsed) };
   return 'the history of the jury’s spot checks is in the signed state';
 }

@@ -43,13 +43,15 @@ function promiseNote({ one_in: oneIn, by_class: byClass, checker, members }) {
 
 /** Only what the certificate itself says stands beside the tick. @param {any} check of the verifier */
 export function certifiedCheck(check) {
-  const { number, cases, size, decided, skipped, left_out: leftOut, history, rows } = check;
+  const { number, cases, size, decided, skipped, left_out: leftOut, history, caseload, rows } = check;
   const [last, blanks] = [rows.slice(-ROWS_SHOWN), rows.filter(({ status, outcome }) => status === 'checked' && outcome === null).length];
   return [
     html('p', {}, `Spot check ${number} has ${plural(cases, 'case')}: all after position ${check.after}, up to ${check.position}. `, theirs(check.checker),
       ` checked ${figure(size)}${blanks > 0 ? `, but left ${figure(blanks)} blank` : ''}. Of the others, ${figure(decided)} have a verdict.`,
       decided > 0 && ` With 95% confidence, at most ${figure(check.wrong_at_most)} of those are wrong.`,
-      skipped + leftOut > 0 && ` It leaves out ${plural(leftOut, 'case')} without a quorum, and ${figure(skipped)} that waited too long.`),
+      skipped + leftOut > 0 && ` It leaves out ${plural(leftOut, 'case')} without a quorum, and ${figure(skipped)} that waited too long.`,
+      caseload.pending + caseload.lapsed > 0
+        && ` Of the jury’s cases that have begun, ${figure(caseload.pending)} are still open and ${figure(caseload.lapsed)} have lapsed.`),
     promiseNote(check), weightsTable(check), html('p', {}, findingSentence(check)), lapseNote(history),
     history.ended > number && html('p', { class: 'notice warn' }, `This is not the latest: spot check ${history.ended} has ended since.`),
     folded(`The last ${plural(last.length, 'row')}`, table(['Case', 'Outcome', 'Status'],

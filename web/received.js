@@ -3,6 +3,7 @@ import { boundNote, exact, oddsNote } from './case.js';
 import { checkCard } from './certificate.js';
 import { certifiedEntries, liarsClause, listCheck } from './certified.js';
 import { canBeCovered } from './covers.js';
+import { flawOf } from './defaults.js';
 import { certifiedCases } from './docket.js';
 import { button, card, facts, hint, html, render, theirs } from './dom.js';
 import { REASON_TEXTS, certifiedRecord } from './earned.js';
@@ -24,7 +25,9 @@ async function examine(file) {
   if (file.size > LIST_BYTES_MAX) return { state: 'none', says: `The certificate was not checked: ${TOO_LARGE}.` };
   const check = await readAndCheck(async () => new Uint8Array(await file.arrayBuffer()),
     (result) => ({ ...(result.claim === 'list' ? listCheck(result) : signedCheck(result, 'this')), result }));
-  return { ...check, bytes: null };
+  const flaw = check.result && flawOf(check.result);
+  const refusal = flaw && { state: /** @type {const} */ ('unfit'), says: `${sentence(flaw.says)} The command accepts that only with --${flaw.waiver}. ${check.says}` };
+  return { ...check, ...refusal, bytes: null };
 }
 
 /** @type {(subject: string, topic: any, entry: any) => Record<string, Child>} */

@@ -5,7 +5,7 @@ import { forkOf, handoversFrom, historyOf, linesOf, rosterBehind, toBase64 } fro
 import { readBytes, readJson, stored, Failure } from './net.js';
 
 /** @typedef {object} Check
- *  @property {'good' | 'unpinned' | 'bad' | 'wait' | 'none'} state
+ *  @property {'good' | 'unpinned' | 'unfit' | 'bad' | 'wait' | 'none'} state
  *  @property {string} says
  *  @property {{ok: boolean, says: string}[]} [steps]
  *  @property {Uint8Array<ArrayBuffer>} [bytes] the certificate file

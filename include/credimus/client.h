@@ -14,6 +14,7 @@
 #include <stdint.h>
 
 #include "credimus/evidence.h"
+#include "credimus/rely.h"
 #include "credimus/report.h"
 #include "credimus/track.h"
 #include "credimus/verify.h"
@@ -34,7 +35,7 @@ enum {
     CREDIMUS_E_ARGUMENT = 106,    /* an argument is missing or out of range, or a file that it names is unusable */
     CREDIMUS_E_MEMORY = 107,      /* memory or file descriptors have run out */
     CREDIMUS_E_CANCELLED = 108,   /* by credimus_client_cancel */
-    CREDIMUS_E_UNEXPECTED = 109   /* the verdict is verified, but does not meet the inquiry */
+    CREDIMUS_E_UNEXPECTED = 109   /* the verdict is verified, but fails the inquiry or a default */
 };
 
 /* How far a write must have come before its call returns 0. */
@@ -55,6 +56,7 @@ struct credimus_client_options {
     const char *ca_file;      /* with an https `url`, the authorities to trust, in PEM; NULL: the system's */
     const char *genesis_file; /* or a trust file; required with `url`, since a server can't vouch for itself */
     uint32_t timeout_ms;      /* for one call; 0: 30 seconds */
+    uint64_t waivers;         /* of credimus/rely.h, for credimus_client_wait and credimus_client_follow */
 };
 
 /* Reads the files, but does not connect, so the member need not run yet. The first call checks that it is of this group.
@@ -123,7 +125,7 @@ int credimus_client_retract(struct credimus_client *client, const uint8_t id[CRE
                             const char *observation, int ack);
 
 /* Waits up to `wait_ms` for a verdict, also while the member restarts; with 0 it looks once. Returns 0 only if the certificate
- * verifies, is about `id`, is decided, and meets the inquiry. An id from credimus_client_ask is the member's word, so let the inquiry
+ * verifies, is about `id`, is decided, and meets the inquiry and the defaults of credimus_rely. An id from credimus_client_ask is the member's word, so let the inquiry
  * demand the subject and the odds. On error the outputs are zeroed.
  *
  * `inquiry`      may be NULL

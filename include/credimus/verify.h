@@ -1,7 +1,9 @@
 /* libcredimus: verifies certificates and receipts offline.
  *
  * The genesis defines the members and the threshold, so get it from a source you trust. The certificate can come
- * from anyone. All functions are thread-safe and use no heap or I/O. */
+ * from anyone. All functions are thread-safe and use no heap or I/O.
+ *
+ * They require only what you demand. To act on a certificate, call credimus_rely (credimus/rely.h), which has safe defaults. */
 #ifndef CREDIMUS_VERIFY_H
 #define CREDIMUS_VERIFY_H
 

@@ -10,6 +10,7 @@ from . import _library
 from ._amounts import Duration
 from ._connection import FilePath
 from ._library import library
+from ._spared import is_spared
 from ._trust import Trust
 from ._verify import CertifiedTopic, judge_list
 
@@ -92,8 +93,14 @@ class Blocklist:
         return Finding(state, self._entry(entry) if entry.subject else None)
 
     def blocks(self, subject: str, *, disputed: bool = False) -> bool:
-        """Whether the subject is listed, itself or by a cover. With `disputed`, a minority's objections don't count."""
-        return self.find(subject).state in (("listed", "disputed") if disputed else ("listed",))
+        """Whether the subject is listed, itself or by a cover. With `disputed`, a minority's objections don't count.
+
+        Private addresses and names are never blocked, and nothing is by a very wide network or a top-level domain.
+        """
+        found = self.find(subject)
+        if found.entry is None or found.state not in (("listed", "disputed") if disputed else ("listed",)):
+            return False
+        return not is_spared(subject) and not is_spared(found.entry.subject)
 
     def _entry(self, entry: _library.ListingEntry) -> BlocklistEntry:
         outcome = self.topic.hypotheses[entry.outcome] if entry.is_decided else None
@@ -110,6 +117,7 @@ def verify_blocklist(
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
+    valid_only: bool = False,
 ) -> Blocklist:
     """Like `verify_list`, but with covers, exceptions and witnesses. It keeps the file, and reads entries on demand."""
-    return Blocklist(*judge_list(certificate, genesis, topic, threshold, max_age, roster))
+    return Blocklist(*judge_list(certificate, genesis, topic, threshold, max_age, roster, valid_only))

@@ -17,7 +17,18 @@ from ._library import library
 from ._sample import frame_of
 from ._spot_checked import SpotCase
 from ._trust import Trust
-from ._verify import _certificate, _demand, _hypotheses, _judge, _policy, _small_group, _time
+from ._verify import (
+    _certificate,
+    _checkers,
+    _demand,
+    _hypotheses,
+    _judge,
+    _policy,
+    _reliance,
+    _small_group,
+    _time,
+    _waivers,
+)
 
 MILLION = 10**6
 FINDINGS: tuple[Any, ...] = (None, "lapsed", "broken", "unclear", "kept")
@@ -45,6 +56,7 @@ class CheckedTable(Rows[SpotCase]):
         as_of: When its newest case was sealed; `max_age` goes by this.
         recomputed: The certificate had the ballots, and they gave the same sample and table here.
         founder_alone: It was checked against one key, which can sign any history.
+        pending: The jury's cases that were still open, and so in no table. `lapsed` ones have ended without a row.
     """
 
     hypotheses: tuple[str, ...]
@@ -72,6 +84,8 @@ class CheckedTable(Rows[SpotCase]):
     as_of: datetime
     recomputed: bool
     founder_alone: bool
+    pending: int = 0
+    lapsed: int = 0
 
     def __repr__(self) -> str:
         counts = f"{len(self)} cases, {sum(self.checked)} checked by {self.checker}, {self.decided} decided"
@@ -102,6 +116,9 @@ def verify_spot_check(
     topic: str | None = None,
     one_in: int = 0,
     after: str | int | None = None,
+    whole: bool = False,
+    max_missing: int | None = None,
+    valid_only: bool = False,
     require_ballots: bool = False,
     checkers: str | Iterable[str] | None = None,
     threshold: Fraction | str | None = None,
@@ -113,13 +130,15 @@ def verify_spot_check(
     If the certificate has the ballots, the sample and the table are computed again. Whoever serves it can leave them
     out, unless you `require_ballots`. Name the `checkers` that you trust; otherwise every one must be honest.
     """
-    file, audit = _certificate(certificate), _library.Audit()
+    file, account, audit = _certificate(certificate), _library.Account(), _library.Audit()
     demand = _demand(_library.CHECKED_TABLE, _policy(None, None, 0, threshold), topic)
-    found, founder_alone = _judge(file, genesis, roster, demand, max_age, one_in, after, audit=audit)
+    waivers = _waivers(valid_only)
+    reliance = _reliance(demand, waivers, max_age, one_in, after=after, whole=whole, max_missing=max_missing)
+    reliance.checkers = _checkers(checkers)
+    found, founder_alone = _judge(file, genesis, roster, reliance, account=account, audit=audit)
     check = audit.check
-    demand_checker(check, checkers)
     if check.boxes.size:
-        finding_since(check, 0)
+        _repeat(check)
     elif require_ballots:
         raise UnexpectedVerdict("the certificate is valid, but it lacks the ballots")
     members = [_member(it) for it in check.members[: check.members_count]]
@@ -144,6 +163,8 @@ def verify_spot_check(
         as_of=_time(found.claim.as_of_us),
         recomputed=check.boxes.size > 0,
         founder_alone=founder_alone,
+        pending=account.pending,
+        lapsed=account.lapsed,
     )
 
 
@@ -157,22 +178,12 @@ def history_of(history: _library.CheckHistory) -> CheckHistory:
     )
 
 
-def demand_checker(check: _library.Check, checkers: str | Iterable[str] | None) -> None:
-    """None takes in everybody."""
-    name = check.members[check.checker].name.decode()
-    if checkers is not None and name not in ([checkers] if isinstance(checkers, str) else checkers):
-        raise UnexpectedVerdict(
-            f"the certificate is valid, but spot check {check.number} is the word of {name}, who is not in checkers"
-        )
-
-
-def finding_since(check: _library.Check, since_s: int) -> str:
-    """Computes the table again from its ballots, and judges the drawn cases that were sealed from that second on."""
-    size, found = library.credimus_check_repeat_size(check), _library.Immediate()
+def _repeat(check: _library.Check) -> None:
+    """Computes the table again from its ballots."""
+    size = library.credimus_check_repeat_size(check)
     memory = zeros("B", size)
-    if library.credimus_check_since(check, since_s, address(memory), size, found) != _library.HOLDS:
+    if library.credimus_check_since(check, 0, address(memory), size, _library.Immediate()) != _library.HOLDS:
         raise InvalidCertificate("the certificate is not valid: its ballots give another table than the signed one")
-    return str(FINDINGS[found.finding])
 
 
 def _columns(rows: _library.List) -> dict[str, Any]:

@@ -64,4 +64,13 @@ class InvalidReceipt(Error):
 
 
 class UnexpectedVerdict(Error):
-    """The certificate is valid, but does not say what the caller required."""
+    """The certificate is valid, but fails a default, or does not say what the caller required.
+
+    Attributes:
+        code: The reason's stable name, such as "NO_VERDICT".
+        waiver: The argument that can accept it, such as "allow_partial". None if the caller has demanded this.
+    """
+
+    def __init__(self, sentence: str, code: str = "WRONG_OUTCOME", waiver: str | None = None) -> None:
+        super().__init__(sentence)
+        self.code, self.waiver = code, waiver

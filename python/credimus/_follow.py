@@ -186,7 +186,7 @@ class Follower:
             self._trust._compare(answer)
             parts = _joined(self._parts, answer)
             max_age = self._max_age if self._parts is None else None
-            found = verify_blocklist(parts.file(), self._trust, topic=self._topic, max_age=max_age)
+            found = verify_blocklist(parts.file(), self._trust, topic=self._topic, max_age=max_age, valid_only=True)
             if found.topic.height > since and (since == 0 or DELTA.match(answer)):
                 pause = 0
             return self._adopt(parts, found) if found.topic.height > self._height() else "it has nothing newer"
@@ -204,7 +204,7 @@ class Follower:
     def _vote(self, connection: Connection, answer: bytes | Error) -> None:
         if isinstance(answer, bytes):
             self._trust._compare(answer)
-            verify_blocklist(answer, twin := self._trust._twin(), topic=self._topic)
+            verify_blocklist(answer, twin := self._trust._twin(), topic=self._topic, valid_only=True)
             self._votes[connection] = twin
 
     def _leader(self) -> tuple[Trust | None, bool]:

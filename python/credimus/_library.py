@@ -21,6 +21,7 @@ from importlib.resources import files
 HOLDS, INVALID, MISUSE, UNEXPECTED, NOT_CHECKED, TWO_HISTORIES = range(6)
 NO_ANSWER, UNREADABLE = -1, -2
 BELIEF, ABSENCE, LIST, TABLE, CHECKED_TABLE = range(5)
+VALID_ONLY, ALLOW_UNPROMISED, ALLOW_PARTIAL, ALLOW_BROKEN_BOUND = 1, 2, 4, 8
 GENESIS_SIZE = 26880
 FORK_SIZE = 163840
 SCRATCH_SIZE = 1 << 20
@@ -375,6 +376,40 @@ class Audit(Structure):
     ]  # fmt: skip
 
 
+class Reliance(Structure):
+    """struct credimus_reliance"""
+
+    _fields_ = [
+        ("size", c_size_t),
+        ("inquiry", Inquiry),
+        ("now_us", c_uint64),
+        *((name, c_uint32) for name in ("waivers", "wants_whole")),
+        ("max_missing", c_uint64),
+        *((name, c_char_p) for name in ("checkers", "jury_table")),
+        ("jury_table_size", c_size_t),
+        ("checked_since_s", c_uint64),
+        ("last_check", c_char_p),
+        ("last_check_size", c_size_t),
+        ("memory", c_void_p),
+        ("memory_size", c_size_t),
+    ]
+
+
+class Judgement(Structure):
+    """struct credimus_judgement"""
+
+    _fields_ = [
+        ("size", c_size_t),
+        ("findings", POINTER(Findings)),
+        ("account", POINTER(Account)),
+        ("audit", POINTER(Audit)),
+        ("track", POINTER(Track)),
+        *((name, c_char_p) for name in ("code", "waiver")),
+        ("memory_size", c_size_t),
+        ("fault", c_char * 256),
+    ]
+
+
 class Guesses(Structure):
     """struct credimus_guesses"""
 
@@ -498,10 +533,7 @@ library = CDLL(str(files("credimus") / "libcredimus.so"))
 library.credimus_trust_size.restype = c_size_t
 library.credimus_trust_open.argtypes = (*BUFFER * 2, c_void_p)
 library.credimus_trust_follow.argtypes = (c_void_p, *BUFFER * 2, POINTER(Roster))
-library.credimus_trust_track.argtypes = (
-    c_void_p, *BUFFER, POINTER(Inquiry), *BUFFER, POINTER(Findings), POINTER(Account), POINTER(Audit), POINTER(Track),
-    FAULT,
-)  # fmt: skip
+library.credimus_rely.argtypes = (c_void_p, *BUFFER, POINTER(Reliance), *BUFFER, POINTER(Judgement))
 library.credimus_track_reason_text.argtypes = (c_uint32,)
 library.credimus_track_reason_text.restype = c_char_p
 library.credimus_trust_report.argtypes = (c_void_p, *BUFFER, c_char_p, c_char_p, *BUFFER, POINTER(Logged))

@@ -26,7 +26,7 @@ from ._errors import BadAnswer, InvalidCertificate, Refused, UnexpectedVerdict, 
 from ._events import Events
 from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
 from ._labels import for_each_hypothesis, is_a, listed, some, text_of
-from ._recent_check import RecentCheck, demand_recent_check, fetch_recent_check
+from ._recent_check import JuryProofs, fetch_proofs
 from ._rounds import Round, Rounds
 from ._sightings import Receipt, Refusal, Reported, Sighting, portions
 from ._stations import Answered, Following, Result, answer_all, report_all
@@ -573,6 +573,7 @@ class Member:
         *,
         follow: bool = False,
         one_in: int = 0,
+        allow_broken_bound: bool = False,
         timeout: Duration = math.inf,
     ) -> Iterator[Result]:
         """A topic's sealed questions or a calibrated jury's cases, verified and without a gap, the undecided ones too.
@@ -583,11 +584,13 @@ class Member:
             after: The `position` of a result, from any member of the group; 0 for the start; or "now".
             follow: Wait for further results instead of ending, also while the member restarts.
             one_in: Raise UnexpectedVerdict rather than give a result with a weaker bound.
+            allow_broken_bound: Give a jury's results even if its last spot check has found its bound broken.
             timeout: With `follow`, raise TimeoutError after so long without a result.
         """
         _topic(topic)
         trust = genesis if isinstance(genesis, Trust) else Trust(genesis)
-        return Following(self._connection, topic, trust, str(after), one_in).results(follow, seconds(timeout))
+        demands = {"one_in": one_in, "allow_broken_bound": allow_broken_bound}
+        return Following(self._connection, topic, trust, str(after), demands).results(follow, seconds(timeout))
 
     def gate(
         self,
@@ -616,7 +619,8 @@ class Member:
 
         Raises:
             TimeoutError: The case is not sealed and signed yet.
-            UnexpectedVerdict: It is undecided, or misses a requirement.
+            UnexpectedVerdict: It is undecided, misses a requirement, or the jury's last spot check has found its bound
+                broken.
         """
         (case,), wanted = subjects_of([subject]), _label(expect)
         within = None if checked_within is None else seconds(checked_within)
@@ -626,7 +630,7 @@ class Member:
         with suppress(InvalidCertificate):
             check(certificate=b"")  # A job that is set up wrongly must not wait for a verdict.
 
-        def look(connection: Connection) -> tuple[bytes, RecentCheck | None]:
+        def look(connection: Connection) -> tuple[bytes, JuryProofs]:
             jury = decode(connection.fetch(_topic(topic), {}), Topic)
             if jury.kind not in ("jury", "question"):
                 raise ValueError(f"{topic} is a {jury.kind}, not a jury")
@@ -638,22 +642,22 @@ class Member:
             if belief.status == "open":
                 raise NotYet("the case still takes votes")
             sealed = connection.fetch(f"/v1/certificates/{_id(belief.question)}", {})
-            if within is None:
-                return sealed, None
-            return sealed, fetch_recent_check(connection, _topic(topic), within, LIST_BYTES_MAX)
+            is_waived = demands.get("allow_broken_bound") or demands.get("valid_only")
+            if within is None and (belief.jury is None or is_waived):
+                return sealed, JuryProofs()
+            return sealed, fetch_proofs(connection, _topic(topic), within)._replace(checkers=checkers)
 
-        certificate, recent = await_answer(self._connection, seconds(timeout), look)
+        certificate, proofs = await_answer(self._connection, seconds(timeout), look)
         try:
-            verdict = check(certificate=certificate)
+            verdict = check(certificate=certificate, _proofs=proofs)
         except UnexpectedVerdict:  # An undecided case fails any demand, which would hide the cause.
-            verdict = verify(certificate, genesis, roster=demands.get("roster"), topic=topic, subject=case)
+            roster = demands.get("roster")
+            verdict = verify(certificate, genesis, roster=roster, topic=topic, subject=case, valid_only=True)
             if verdict.outcome is not None:
                 raise
         if verdict.outcome is None or verdict.is_open:
             why = f" ({verdict.reason})" if verdict.reason else ""
-            raise UnexpectedVerdict(f"the certificate is valid, but {case!r} has no final verdict{why}")
-        if recent is not None:
-            demand_recent_check(certificate, recent, genesis, checkers, demands)
+            raise UnexpectedVerdict(f"the certificate is valid, but {case!r} has no final verdict{why}", "NO_VERDICT")
         return verdict
 
     def table_certificate(

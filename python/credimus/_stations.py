@@ -6,7 +6,7 @@ from base64 import b64decode
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 from hashlib import sha256
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from msgspec import Struct
 
@@ -166,8 +166,9 @@ def _results_in(file: bytes, table: CertifiedTable) -> Iterator[Result]:
 class Following:
     """For `Member.results`. The member's stream of verdicts only says when to fetch the next table."""
 
-    def __init__(self, connection: Connection, topic: str, trust: Trust, after: str, one_in: int) -> None:
-        self._connection, self._topic, self._trust, self._after, self._one_in = connection, topic, trust, after, one_in
+    def __init__(self, connection: Connection, topic: str, trust: Trust, after: str, demands: dict[str, Any]) -> None:
+        self._connection, self._topic, self._trust, self._after = connection, topic, trust, after
+        self._demands = demands
         self._cursor, self._behind_since = "now", math.inf
 
     def results(self, follow: bool, patience: float) -> Iterator[Result]:
@@ -205,9 +206,12 @@ class Following:
     def _verify(self, file: bytes) -> list[Result]:
         self._behind_since = math.inf
         if self._after == "now":
-            self._after = verify_table(file, self._trust, topic=self._topic).until
+            self._after = verify_table(file, self._trust, topic=self._topic, valid_only=True).until
             return []
-        table = verify_table(file, self._trust, topic=self._topic, after=self._after, one_in=self._one_in)
+        # The next table goes on where this one ends, so none is cut short.
+        table = verify_table(
+            file, self._trust, topic=self._topic, after=self._after, allow_partial=True, **self._demands
+        )
         self._after = table.until
         return list(_results_in(file, table))
 

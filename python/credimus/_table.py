@@ -19,7 +19,18 @@ from ._library import library
 from ._promise import explain_case
 from ._tracked import REASONS, CertifiedRecord, Reason, explain_question
 from ._trust import Trust
-from ._verify import _certificate, _demand, _hypotheses, _judge, _policy, _record, _small_group, _time
+from ._verify import (
+    _certificate,
+    _demand,
+    _hypotheses,
+    _judge,
+    _policy,
+    _record,
+    _reliance,
+    _small_group,
+    _time,
+    _waivers,
+)
 
 
 class Caseload(NamedTuple):
@@ -119,6 +130,11 @@ def verify_table(
     topic: str | None = None,
     one_in: int = 0,
     after: str | int | None = None,
+    whole: bool = False,
+    max_missing: int | None = None,
+    allow_partial: bool = False,
+    allow_broken_bound: bool = False,
+    valid_only: bool = False,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
@@ -126,10 +142,15 @@ def verify_table(
     """Check offline that these are a topic's sealed cases, with none added, changed or left out; else like `verify`.
 
     `after` is the position at which the table must begin: the last table's `until`, or 0 for the jury's start.
+    It must reach the jury's last sealed case, unless you `allow_partial`. The last spot check must not have found the
+    bound broken, unless you `allow_broken_bound`. With `whole`, no case that has begun may lack a row; with
+    `max_missing`, so many may.
     """
     file, demand = _certificate(certificate), _demand(_library.TABLE, _policy(None, None, 0, threshold), topic)
     account, audit, track = _library.Account(), _library.Audit(), _library.Track()
-    found, founder_alone = _judge(file, genesis, roster, demand, max_age, one_in, after, False, account, audit, track)
+    waivers = _waivers(valid_only, partial=allow_partial, broken_bound=allow_broken_bound)
+    reliance = _reliance(demand, waivers, max_age, one_in, after=after, whole=whole, max_missing=max_missing)
+    found, founder_alone = _judge(file, genesis, roster, reliance, account=account, audit=audit, track=track)
     calls, may_lack_ballots = _all_calls(audit.late) if account.has_ballots else (None, None)
     subjects, answers, odds, ballots, needed_odds = [], array("b"), array("I"), array("H"), array("I")
     rows, row, reasons, sealed_at, members = found.docket.rows, _library.Case(), [], array("Q"), track.members

@@ -1,7 +1,8 @@
 """Offline verification. libcredimus does the judging; this file converts what goes in and what comes out."""
 
+import time
 from collections.abc import Iterable
-from ctypes import c_char_p
+from ctypes import pointer, sizeof
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from fractions import Fraction
@@ -13,19 +14,21 @@ from msgspec.structs import asdict
 from . import _library
 from ._amounts import Amount, Duration, seconds
 from ._answers import Status, TrackRecord
+from ._arrays import address, zeros
 from ._connection import LIST_BYTES_MAX, FilePath
 from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, TwoHistories, UnexpectedVerdict
 from ._files import _contents
 from ._library import library
 from ._promise import Jury, Promise, Textbook, explain, explain_case, promise_of, softmax, textbook_of, why_open
+from ._recent_check import JuryProofs
+from ._spared import blockable
 from ._tracked import REASONS, CertifiedRecord, Reason, RecordCounts, explain_question
-from ._trust import Trust, _canonical_genesis, _scratch, _trust_of
+from ._trust import Trust, _canonical_genesis, _Keys, _scratch, _trust_of
 
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 FAILURES = {
     _library.INVALID: (InvalidCertificate, "the certificate is not valid: "),
     _library.MISUSE: (ValueError, ""),
-    _library.UNEXPECTED: (UnexpectedVerdict, "the certificate is valid, but "),
     _library.NOT_CHECKED: (NotChecked, "the certificate was not checked: "),
 }
 
@@ -173,14 +176,25 @@ class CertifiedEntry(Struct, frozen=True):
 
 
 class CertifiedList(CertifiedTopic, frozen=True):
-    """All verdicts and disputes of a topic, in the order of their hashes. `verify_blocklist` also gives covers."""
+    """All verdicts and disputes of a topic, in the order of their hashes. `verify_blocklist` also gives covers.
+
+    Attributes:
+        freed: The subjects that have an entry and are not listed. None if the topic has no covers.
+    """
 
     entries: tuple[CertifiedEntry, ...]
+    freed: tuple[str, ...] | None = None
 
     def listed(self, min_support: int = 0) -> list[str]:
-        """The subjects that are decided for the first hypothesis, sorted. Private addresses are not left out."""
+        """What is decided for the first hypothesis and may be blocked, sorted.
+
+        It leaves out private addresses and names, very wide networks and top-level domains. A network comes without
+        what is unblocked in it.
+        """
         first = self.hypotheses[:1]
-        return sorted(one.subject for one in self.entries if one.outcome in first and one.support >= min_support)
+        supports = {one.subject: one.support for one in self.entries if one.outcome in first}
+        weak = {subject for subject, support in supports.items() if support < min_support}
+        return sorted(blockable(supports.keys() - weak, () if self.freed is None else (*self.freed, *weak)))
 
 
 class Signer(Struct, frozen=True):
@@ -208,11 +222,18 @@ def verify(
     min_accuracy: Amount | None = None,
     one_in: int = 0,
     allow_independent: bool = False,
+    allow_unpromised: bool = False,
+    allow_broken_bound: bool = False,
+    valid_only: bool = False,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
+    _proofs: JuryProofs | None = None,
 ) -> Verdict:
-    """Check a certificate offline and return what it proves. Files are given by path, or as bytes.
+    """Check a certificate offline and return a verdict that one can act on. Files are given by path, or as bytes.
+
+    By default it takes a verdict. An asked question must promise 1 in 99 without a claim of independence, and a verdict
+    that can change may be an hour old.
 
     Args:
         certificate: From anybody.
@@ -230,13 +251,17 @@ def verify(
             liars that the signing group tolerates. A question that is shared by its subject must have no owner.
             A topic of questions meets it by its track record, which holds if its checker answers truly.
         allow_independent: That bound may rest on the asker's claim that the members' evidence is independent.
+        allow_unpromised: Accept an asked number, pool or standing question, which has no bound.
+        allow_broken_bound: Accept a jury's case even if the last spot check has found its bound broken. Most single
+            cases don't show that; `Member.gate` and `verify_table` do.
+        valid_only: Apply no default, so that even an open question passes. The other arguments still apply.
         threshold: The share of members that must have signed, such as "9/10"; above 2/3.
-        max_age: How old the certificate may be, by this machine's clock.
+        max_age: How old it may be, by this machine's clock. A topic's final verdict counts from its own time.
         roster: A file from `credimus roster save`, to trust its members instead of the founders.
 
     Raises:
         InvalidCertificate: It is damaged, forged or from another group.
-        UnexpectedVerdict: It is valid, but misses a requirement, or is about a family, an absence, a list or a table.
+        UnexpectedVerdict: It is valid, but fails a default or a requirement, or is another kind of certificate.
         NotChecked: Its format is newer than this release, or it takes a later `roster`.
         ValueError: The genesis, the roster or a requirement makes no sense.
     """
@@ -245,7 +270,13 @@ def verify(
     if min_accuracy is not None:
         demand.min_accuracy = str(min_accuracy).replace("\0", "?").encode()  # ctypes would cut it there
     file, track = _certificate(certificate), _library.Track()
-    judged = _judge(file, genesis, roster, demand, max_age, one_in, allow_independent=allow_independent, track=track)
+    waivers = _waivers(valid_only, unpromised=allow_unpromised, broken_bound=allow_broken_bound)
+    reliance = _reliance(demand, waivers, max_age, one_in, allow_independent=allow_independent)
+    if _proofs is not None:
+        reliance.jury_table, reliance.jury_table_size = _proofs.table, len(_proofs.table)
+        reliance.last_check, reliance.last_check_size = _proofs.check, len(_proofs.check)
+        reliance.checked_since_s, reliance.checkers = _proofs.since_s, _checkers(_proofs.checkers)
+    judged = _judge(file, genesis, roster, reliance, track=track)
     verdict = _verdict(*judged, track)
     if title not in (None, verdict.title) or (question is not None and question.lower() != verdict.question):
         raise UnexpectedVerdict(f"the certificate is valid, but about {verdict.title!r} ({verdict.question})")
@@ -261,13 +292,16 @@ def verify_absence(
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
+    valid_only: bool = False,
 ) -> CertifiedTopic:
     """Check offline that the topic has no verdict and no dispute on the subject, and no cover; like `verify`.
 
     Spell the subject as the group does (see `credimus lookup`): any other spelling is absent from every list.
     """
     demand = _demand(_library.ABSENCE, _policy(None, None, 0, threshold), topic, subject)
-    found, founder_alone = _judge(_certificate(certificate), genesis, roster, demand, max_age)
+    found, founder_alone = _judge(
+        _certificate(certificate), genesis, roster, _reliance(demand, _waivers(valid_only), max_age)
+    )
     return _topic(found.claim, founder_alone)
 
 
@@ -279,14 +313,23 @@ def verify_list(
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
+    valid_only: bool = False,
 ) -> CertifiedList:
-    """Check offline that this is the topic's list, with nothing added or left out; otherwise like `verify`."""
-    _file, found, listing = judge_list(certificate, genesis, topic, threshold, max_age, roster)
-    entry, entries = _library.Entry(), []
+    """Check offline that this is the topic's whole list, by default at most an hour old; otherwise like `verify`."""
+    _file, found, listing = judge_list(certificate, genesis, topic, threshold, max_age, roster, valid_only)
+    entry, entries, freed = _library.Entry(), [], _freed(listing) if listing.has_covers else None
     while library.credimus_list_next(listing.list, entry):
         outcome = None if entry.is_disputed or not found.hypotheses else found.hypotheses[entry.outcome]
         entries.append(CertifiedEntry(entry.subject.decode(), outcome, entry.support, bool(entry.is_disputed)))
-    return CertifiedList(**asdict(found), entries=tuple(entries))
+    return CertifiedList(**asdict(found), entries=tuple(entries), freed=freed)
+
+
+def _freed(listing: _library.Listing) -> tuple[str, ...]:
+    place, entry, freed = _library.List.from_buffer_copy(listing.list), _library.ListingEntry(), []
+    while listing.listed < listing.entries and library.credimus_listing_next(listing, place, entry):
+        if not entry.is_decided or entry.outcome != 0:
+            freed.append(entry.subject.decode())
+    return tuple(freed)
 
 
 def judge_list(
@@ -296,10 +339,11 @@ def judge_list(
     threshold: Fraction | str | None,
     max_age: Duration | None,
     roster: bytes | FilePath | None,
+    valid_only: bool,
 ) -> tuple[bytes, CertifiedTopic, _library.Listing]:
     """The listing points into the file, so keep that."""
     file, demand = _certificate(certificate), _demand(_library.LIST, _policy(None, None, 0, threshold), topic)
-    found, founder_alone = _judge(file, genesis, roster, demand, max_age)
+    found, founder_alone = _judge(file, genesis, roster, _reliance(demand, _waivers(valid_only), max_age))
     return file, _topic(found.claim, founder_alone), found.listing
 
 
@@ -353,44 +397,109 @@ def _demand(
     return _library.Demand(policy, *pins, kind=kind, min_support=min_support)
 
 
+def _waivers(valid_only: bool, *, unpromised: bool = False, partial: bool = False, broken_bound: bool = False) -> int:
+    return (
+        _library.VALID_ONLY * bool(valid_only)
+        | _library.ALLOW_UNPROMISED * bool(unpromised)
+        | _library.ALLOW_PARTIAL * bool(partial)
+        | _library.ALLOW_BROKEN_BOUND * bool(broken_bound)
+    )
+
+
+def _checkers(checkers: str | Iterable[str] | None) -> bytes | None:
+    """A comma or a NUL would turn one name into another."""
+    if checkers is None:
+        return None
+    names = [checkers] if isinstance(checkers, str) else checkers
+    return ",".join(name for name in names if not {",", "\0"} & set(name)).encode()
+
+
+def _reliance(
+    demand: _library.Demand,
+    waivers: int,
+    max_age: Duration | None,
+    one_in: int = 0,
+    *,
+    after: str | int | None = None,
+    allow_independent: bool = False,
+    whole: bool = False,
+    max_missing: int | None = None,
+) -> _library.Reliance:
+    if not 0 <= one_in < 1 << 32:
+        raise ValueError("one_in is out of range")
+    if not 0 <= (max_missing or 0) < 1 << 63:
+        raise ValueError("max_missing is out of range")
+    now_us = int(time.time() * 10**6)
+    if max_age is not None:  # To the judge, a time of 0 would mean that no age was named.
+        demand.not_before_us = int(min(max(now_us - seconds(max_age) * 10**6, 1), 1 << 63))
+    position = None if after is None else str(after).replace("\0", "?").encode()  # ctypes would cut it there
+    inquiry = _library.Inquiry(demand, None, 0, position, one_in, bool(allow_independent))
+    wants_whole = bool(whole) or max_missing is not None
+    return _library.Reliance(sizeof(_library.Reliance), inquiry, now_us, waivers, wants_whole, max_missing or 0)
+
+
+def _rely(keys: _Keys, file: bytes, reliance: _library.Reliance, judgement: _library.Judgement) -> int:
+    arguments = keys.checked, file, len(file), reliance, *_scratch.buffer, judgement
+    answer: int = library.credimus_rely(*arguments)
+    if judgement.memory_size:
+        memory = zeros("B", judgement.memory_size)
+        reliance.memory, reliance.memory_size = address(memory), len(memory)
+        answer = library.credimus_rely(*arguments)
+        reliance.memory, reliance.memory_size = None, 0
+    return answer
+
+
+def _proofs_hold(keys: _Keys, reliance: _library.Reliance) -> bool:
+    """Whether a gate's proofs are valid by these keys, so that retired ones can't vouch for a jury."""
+    proofs = (reliance.jury_table, _library.TABLE), (reliance.last_check, _library.CHECKED_TABLE)
+    return all(
+        _rely(
+            keys,
+            file,
+            _reliance(_library.Demand(kind=kind), _library.VALID_ONLY, None),
+            _library.Judgement(sizeof(_library.Judgement)),
+        )
+        == _library.HOLDS
+        for file, kind in proofs
+        if file
+    )
+
+
+def _refusal(answer: int, judgement: _library.Judgement) -> Exception:
+    fault = judgement.fault.decode(errors="replace")
+    if answer != _library.UNEXPECTED:
+        failure, summary = FAILURES[answer]
+        return failure(summary + fault)
+    waiver = judgement.waiver and judgement.waiver.decode().replace("-", "_")
+    way_on = f"; the argument {waiver} can accept that" if waiver else ""
+    return UnexpectedVerdict(f"the certificate is valid, but {fault}{way_on}", judgement.code.decode(), waiver)
+
+
 def _judge(
     file: bytes,
     genesis: bytes | FilePath | Trust,
     roster: bytes | FilePath | None,
-    demand: _library.Demand,
-    max_age: Duration | None,
-    one_in: int = 0,
-    after: str | int | None = None,
-    allow_independent: bool = False,
-    account: _library.Account | None = None,
-    audit: _library.Audit | None = None,
-    track: _library.Track | None = None,
+    reliance: _library.Reliance,
+    **parts: _library.Account | _library.Audit | _library.Track,
 ) -> tuple[_library.Findings, bool]:
-    if not 0 <= one_in < 1 << 32:
-        raise ValueError("one_in is out of range")
-    position = None if after is None else str(after).replace("\0", "?").encode()  # ctypes would cut it there
     trust = _trust_of(genesis, roster)
     trusted = trust._judges(trust is genesis)
-    history, found, fault = trust._file(), _library.Findings(), c_char_p()
-    inquiry, claim = (
-        _library.Inquiry(demand, history, len(history), position, one_in, bool(allow_independent)),
-        found.claim,
-    )
-    arguments = file, len(file), inquiry, *_scratch.buffer, found, account, audit, track
-    answer = library.credimus_trust_track(trusted.checked, *arguments, fault)
+    history, found = trust._file(), _library.Findings()
+    reliance.inquiry.history, reliance.inquiry.history_size = history, len(history)
+    wanted = {name: pointer(part) for name, part in parts.items()}
+    judgement, claim = _library.Judgement(sizeof(_library.Judgement), pointer(found), **wanted), found.claim
+    answer = _rely(trusted, file, reliance, judgement)
     # It is valid by the newest keys. But the bound on a case goes by the members that the caller gave.
-    may_have_grown = answer == _library.UNEXPECTED and one_in and trusted.epoch > trust._given.epoch
-    if may_have_grown and library.credimus_trust_track(trust._given.checked, *arguments, None) == _library.HOLDS:
-        answer = _library.HOLDS
+    if answer == _library.UNEXPECTED and reliance.inquiry.one_in and trusted.epoch > trust._given.epoch:
+        again = _library.Judgement.from_buffer_copy(judgement)
+        if _rely(trust._given, file, reliance, again) == _library.HOLDS and _proofs_hold(trusted, reliance):
+            answer = _library.HOLDS
     if answer == _library.TWO_HISTORIES:
-        trust._keep(proof := trust._proof(file, history))
+        files = filter(None, (file, reliance.jury_table, reliance.last_check))
+        trust._keep(proof := next(filter(None, (trust._proof(one, history) for one in files))))
         raise TwoHistories(proof)
     if answer != _library.HOLDS:
-        failure, summary = FAILURES[answer]
-        raise failure(summary + (fault.value or b"").decode())
-    as_of = _time(claim.as_of_us)
-    if max_age is not None and not seconds(datetime.now(timezone.utc) - as_of) <= seconds(max_age):
-        raise UnexpectedVerdict(f"the certificate is valid, but dates from {as_of.isoformat()}")
+        raise _refusal(answer, judgement)
     founder_alone = trusted.members == 1 and 1 in (trust._newest.members, claim.belief.verdict.members)
     if trust is genesis:
         trust._learn(file, history, found.epoch)

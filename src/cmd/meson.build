@@ -51,7 +51,7 @@ cmd_library_sources = files(
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/doubts.c', 'verify/pinned.c', 'verify/trusting.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
   'verify/check_view.c', 'verify/logged_fetch.c', 'verify/logged_view.c',
-  'verify/recent_check.c', 'verify/shown.c', 'verify/table_view.c', 'verify/track_shown.c', 'verify/verify.c',
+  'verify/shown.c', 'verify/table_view.c', 'verify/track_shown.c', 'verify/verify.c',
   # Write block lists, and compare their sources.
   'lists/combine.c', 'lists/combine_rounds.c', 'lists/combine_terms.c', 'lists/list_output.c', 'lists/overlap.c', 'lists/overlap_view.c', 'lists/topic_list.c',
   'lists/combine_cases.c',

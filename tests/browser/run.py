@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Starts a group and runs one of the browser tests against it; checker, site, claims and epochs need no group.
+"""Starts a group and runs one of the browser tests against it; checker, site, claims, defaults and epochs need no group.
 
-usage: tests/browser/run.py checker|site|claims|epochs|verify|page|lists|promises|juries|checks|records
+usage: tests/browser/run.py checker|site|claims|defaults|epochs|verify|page|lists|promises|juries|checks|records
 
 environment: CREDIMUS (the binary), BROWSER (a folder in which the packages of tests/browser/package.json are installed,
 `make browser` does that; the screenshots go there as well). Skipped, exit code 77, where something is missing; says what.
@@ -88,10 +88,10 @@ def run(script, told, folder):
 
 
 def main():
-    if sys.argv[1:] not in (["checker"], ["site"], ["claims"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"], ["juries"], ["checks"], ["records"]):
+    if sys.argv[1:] not in (["checker"], ["site"], ["claims"], ["defaults"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"], ["juries"], ["checks"], ["records"]):
         sys.exit(__doc__)
     need_node()
-    if sys.argv[1] in ("claims", "epochs"):
+    if sys.argv[1] in ("claims", "defaults", "epochs"):
         sys.exit(subprocess.run(["node", os.path.join(HERE, f"test_{sys.argv[1]}.mjs")], check=False).returncode)
     folder = os.environ.get("BROWSER", os.path.join("build", "browser"))
     chromium = need_browser(folder) if sys.argv[1] != "verify" else None

@@ -113,6 +113,7 @@ pageTest('a received certificate has the promise, or the warnings of the command
   await load(page);
   await receive(page, 'median');
   await see(page, '#claim', PROMISE);
+  await see(page, '#certificate', 'Signatures are valid');
   await see(page, '#textbook', '<b>tails</b>');
   await seeTexts(page, '.kept bdi', ['m2']);
   assert.doesNotMatch(await page.locator('#claim').textContent(), /Support|could have made/);

@@ -41,7 +41,7 @@ process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 function binarySays(bytes, name, genesisPath = world.genesis) {
   const path = join(folder, name);
   writeFileSync(path, bytes);
-  const child = spawn(world.binary, ['verify', path, '--genesis', genesisPath, '--json'], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawn(world.binary, ['verify', path, '--genesis', genesisPath, '--valid-only', '--json'], { stdio: ['ignore', 'pipe', 'ignore'] });
   let said = '';
   child.stdout.on('data', (data) => (said += data));
   return new Promise((resolve) => child.on('close', (code) => {

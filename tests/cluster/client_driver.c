@@ -108,13 +108,15 @@ static void driver_save(const struct driver *driver, void *data, size_t size) {
 
 static int driver_open(struct driver *driver) {
     struct credimus_client *client;
-    const struct credimus_client_options options = {.size = sizeof options,
-                                                    .directory = driver_text(driver, "directory"),
-                                                    .url = driver_text(driver, "url"),
-                                                    .token_file = driver_text(driver, "token_file"),
-                                                    .ca_file = driver_text(driver, "ca_file"),
-                                                    .genesis_file = driver_text(driver, "genesis_file"),
-                                                    .timeout_ms = (uint32_t)driver_number(driver, "timeout_ms")};
+    const struct credimus_client_options options = {
+        .size = driver_number(driver, "is_old") ? offsetof(struct credimus_client_options, waivers) : sizeof options,
+        .waivers = (uint64_t)driver_number(driver, "waivers"),
+        .directory = driver_text(driver, "directory"),
+        .url = driver_text(driver, "url"),
+        .token_file = driver_text(driver, "token_file"),
+        .ca_file = driver_text(driver, "ca_file"),
+        .genesis_file = driver_text(driver, "genesis_file"),
+        .timeout_ms = (uint32_t)driver_number(driver, "timeout_ms")};
     credimus_client_close(driver->client);
     const int code = credimus_client_open(&options, &client);
     driver->client = client;

@@ -249,3 +249,6 @@ foreach part : ['calls', 'troubles', 'liars', 'kill', 'threads', 'past']
   test('cluster client ' + part, python, args: [files('test_client.py'), client_driver, part], env: cluster_environment,
     suite: ['cluster'] + (part == 'calls' ? ['main'] : []), depends: credimus)
 endforeach
+# It starts no member, but takes this folder's false clock.
+test('defaults command', python, args: [files('../vectors/defaults/test_command.py'), false_clock], env: defaults_environment,
+  depends: [defaults, credimus], suite: 'vectors')

@@ -300,7 +300,7 @@ class Story:
             for member in (self.members[0], self.members[-1]):
                 path = os.path.join(self.cluster.directory, f"{question[:16]}.m{member.number}.cert")
                 self.cluster.run("certificate", member.directory, question, "-o", path)
-                said = json.loads(self.cluster.run("verify", path, "--genesis", self.cluster.genesis, "--json"))
+                said = json.loads(self.cluster.run("verify", path, "--genesis", self.cluster.genesis, "--valid-only", "--json"))
                 assert said["ok"] and said["question"] == question, said
                 numerator, denominator = map(int, said["threshold"].split("/"))
                 assert len(said["signers"]) * denominator >= len(self.members) * numerator, said

@@ -38,7 +38,7 @@ def by_url(cluster: Cluster, one: Member, other: Member) -> list[str]:
         assert json.loads(cluster.run("show", *member, ids[2], "--json"))["items"] == 1, member
     certificate = os.path.join(cluster.directory, "verdict.cert")
     cluster.run("certificate", "--url", url, ids[2], "-o", certificate)
-    cluster.run("verify", certificate, "--genesis", cluster.genesis)
+    cluster.run("verify", certificate, "--genesis", cluster.genesis, "--valid-only")
     assert "epoch 0: 4 members" in cluster.run("member", "list", "--url", url)
     assert "m0, in a group of 4 members" in cluster.run("status", "--url", url)
     roster = cluster.run("roster", "save", "--url", url, "-o", os.path.join(cluster.directory, "roster"), expect=1)
@@ -175,7 +175,7 @@ def unwritable(cluster: Cluster, member: Member, ids: list[str]) -> None:
         ["members", member.directory],
         ["export", member.directory],
         ["config", "show", member.directory],
-        ["verify", verdict, "--genesis", cluster.genesis],
+        ["verify", verdict, "--genesis", cluster.genesis, "--valid-only"],
         ["show", "--help"],
     ):
         with open("/dev/full", "wb") as full:

@@ -78,8 +78,10 @@ def cases_without_a_row_are_counted() -> None:
     cast(cluster.members[5:], names("a", 300), "fraud")
     sealed(320)
     save("a.cert", "--after", "0", "--limit", "300")
-    assert report("verify", "a.cert")["caseload"] == {"missing": 7, "pending": 7, "lapsed": 0, "sealed_later": 20}
-    assert "7 cases have begun and have no row" in offline("verify", "a.cert")
+    assert "--allow-partial" in offline("verify", "a.cert", expect=3)
+    caseload = report("verify", "a.cert", "--allow-partial")["caseload"]
+    assert caseload == {"missing": 7, "pending": 7, "lapsed": 0, "sealed_later": 20}
+    assert "7 cases have begun and have no row" in offline("verify", "a.cert", "--allow-partial")
 
 
 def a_busy_group_serves_counted_tables() -> None:
@@ -178,7 +180,7 @@ def a_successor_names_the_voters_that_it_can() -> None:
     sealed(470)
     cluster.wait_until(lambda: first.get("/v1/topics/t/cases?limit=1")["kept_after"] == 0, "the old log is there")
     save("next.cert", "--after", "360", "--limit", "100", "--ballots")
-    table = report("verify", "next.cert")
+    table = report("verify", "next.cert", "--allow-partial")
     assert [one["jurors"][5]["name"] for one in table["cases"]] == ["heir"] * 100 and table["caseload"]["missing"] == 7
     assert "only after position 360" in save("none.cert", "--ballots", expect=1)
     save("one.cert", "b0")

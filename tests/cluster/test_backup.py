@@ -293,7 +293,7 @@ def erase(cluster, question):
     for member in cluster.members:
         path = os.path.join(cluster.directory, f"m{member.number}.cert")
         cluster.run("certificate", member.directory, question, "-o", path)
-        said = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--json"))
+        said = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only", "--json"))
         assert said["ok"] and said["question"] == question, said
     nobody_looks_guilty(cluster)
     for member in cluster.members:

@@ -152,7 +152,7 @@ def certify(cluster, family):
     """The calibration, checked from the genesis alone."""
     file = os.path.join(cluster.directory, "family.cert")
     cluster.run("certificate", cluster.members[2].directory, "--family", FAMILY, "-o", file)
-    verified = json.loads(cluster.run("verify", file, "--genesis", cluster.genesis, "--json"))
+    verified = json.loads(cluster.run("verify", file, "--genesis", cluster.genesis, "--valid-only", "--json"))
     assert verified["family"] == FAMILY and verified["results"] == family["results"], verified
     assert [m["skill"] for m in verified["skills"]] == [m["skill"] for m in family["members"]]
     refused(cluster, "NOT AS ASKED", "verify", file, "--genesis", cluster.genesis, "--expect", "bunting", expect=3)

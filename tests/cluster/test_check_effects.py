@@ -43,7 +43,7 @@ def a_broken_bound_is_a_trouble_and_closes_the_gate(jury: CheckedJury, chance: r
     assert "dates from" in gate(jury, "--checked-within", "1ms", expect=3)
     assert day(jury, chance, HARMFUL) == "broken" and troubles(other) == {"check_broken": "warning"}
     assert "calls the jury's bound broken" in gate(jury, *within, expect=3)
-    assert "OK" in gate(jury, expect=0)
+    assert "--allow-broken-bound" in gate(jury, expect=3) and "OK" in gate(jury, "--allow-broken-bound", expect=0)
     said = jury.group.run("status", other.directory)
     assert "calls the bound on immediate verdicts broken" in said and " verdicts; " in said, said
     table = jury.group.run("members", other.directory).split("jury pay:")[1].split("\n\n")[0]
@@ -91,6 +91,7 @@ def a_server_cannot_hide_a_later_check(jury: CheckedJury, chance: random.Random)
         ):
             served[0] = table
             assert cause in jury.group.run(*words, expect=status)
+            assert cause in jury.group.run(*words[:-2], expect=status)
         relay.shutdown()
 
 

@@ -126,6 +126,12 @@ def check_waiting(cluster: Cluster, client: Driven) -> None:
     client.fails(UNDECIDED, "without a verdict", "wait", id=closed, ms=PATIENT_MS)
     client.fails(UNDECIDED, "without a verdict", "wait", id=closed, ms=PATIENT_MS, expect="a", one_in=99)
 
+    weak = decide(cluster, client, subject="pump 9", one_in=20)
+    client.fails(UNEXPECTED, "WEAK_PROMISE: the verdict is valid, but", "wait", id=weak, ms=PATIENT_MS)
+    assert client.must("wait", id=weak, one_in=20) == "worn"
+    for options in {"waivers": 1}, {"is_old": 1}:  # CREDIMUS_VALID_ONLY, and a program with the header of 0.9.0
+        assert client.open(directory=cluster.members[3].directory, **options).must("wait", id=weak) == "worn"
+
     asked = decide(cluster, client)
     assert client.must("wait", id=asked, ms=0, expect="worn", subject="pump 3", one_in=99, save=file) == "worn"
     assert "decided: worn" in cluster.run("verify", str(file), "--genesis", cluster.genesis, "--one-in", "99")

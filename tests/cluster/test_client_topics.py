@@ -78,7 +78,7 @@ def check_commands(cluster: Cluster) -> None:
     assert "reports of m1" in cluster.run("gate", home, "open", *trust, "--any", "--timeout", "1s", expect=1)
     for subject, words in {"open": "open\n", "p3": "undecided, since", "earned": "decided: worn"}.items():
         cluster.run("certificate", home, subject, "--topic", "pumps", "-o", file)
-        assert f"\n  {words}" in cluster.run("verify", file, *trust, "--subject", subject)
+        assert f"\n  {words}" in cluster.run("verify", file, *trust, "--subject", subject, "--valid-only")
     cluster.run("certificate", home, "--topic", "pumps", "--after", "0", "-o", file)
     rows = cluster.run("verify", file, *trust, "--one-in", "20", "--format", "csv").splitlines()
     assert (len(rows), rows[2], rows[-1]) == (62, "p0,undecided,,low_credit,4", "earned,decided,worn,,4"), rows

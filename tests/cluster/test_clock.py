@@ -101,7 +101,8 @@ def a_follower_names_both_times(site: Site) -> None:
     certificate = f"{site.directory}/list.cert"
     site.run("certificate", site.member.directory, "--topic", "threats", "-o", certificate)
     verify = [site.binary, "verify", certificate, "--genesis", site.genesis]
-    run(verify, machine(-DAY))
+    run([*verify, "--valid-only"], machine(-DAY))
+    assert "from the future" in run(verify, machine(-DAY), expect=3)
     assert "from the future" in run([*verify, "--max-age", "1h"], machine(-DAY), expect=3)
 
 

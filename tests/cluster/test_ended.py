@@ -51,14 +51,17 @@ def check_kept(cluster: Cluster, member: Member, before: dict, family: dict) -> 
     assert member.get(f"/v1/receipts/{threat}")
     assert "malicious" in cluster.run("show", member.directory, "gone.example")
     cluster.run("certificate", member.directory, threat, "-o", file)
-    assert json.loads(cluster.run("verify", file, "--genesis", cluster.genesis, "--json"))["question"] == threat
+    assert (
+        json.loads(cluster.run("verify", file, "--genesis", cluster.genesis, "--valid-only", "--json"))["question"]
+        == threat
+    )
     exported = json.loads(cluster.run("export", member.directory))["questions"]
     assert len(exported) == FILLERS + 2 and all(belief["certificate_sha256"] for belief in exported)
     assert "gone.example" in cluster.run("export", member.directory, threat, "--format", "stix")
     assert member.get("/v1/families/birds") == family | {"owner": None, "owner_name": None, "questions": []}
     assert "birds" in cluster.run("family", member.directory, "birds")
     cluster.run("certificate", member.directory, "--family", "birds", "-o", file)
-    cluster.run("verify", file, "--genesis", cluster.genesis)
+    cluster.run("verify", file, "--genesis", cluster.genesis, "--valid-only")
 
 
 def restart(cluster: Cluster, member: Member, *lost: str) -> None:

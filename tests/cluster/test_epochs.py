@@ -19,10 +19,10 @@ def certifies(cluster: Cluster, question: str, epoch: int) -> tuple[int, int]:
     whole, short, roster = (os.path.join(cluster.directory, name) for name in ("whole", "short", "roster"))
     member.tell_lines([{"question": question, "observation": f"epoch {epoch}", "llr": "0.1"}], ack="final")
     cluster.run("certificate", member.directory, question, "-o", whole)
-    cluster.run("verify", whole, "--genesis", cluster.genesis)
+    cluster.run("verify", whole, "--genesis", cluster.genesis, "--valid-only")
     cluster.run("roster", "save", member.directory, "-o", roster)
     cluster.run("certificate", member.directory, question, "-o", short, "--first-epoch", str(epoch))
-    cluster.run("verify", short, "--genesis", cluster.genesis, "--roster", roster)
+    cluster.run("verify", short, "--genesis", cluster.genesis, "--valid-only", "--roster", roster)
     assert "--roster" in cluster.run("verify", short, "--genesis", cluster.genesis, expect=2)
     listed = member.get(f"/v1/topics/threats/certificate?first_epoch={epoch - 1}")
     assert listed.count(b"\nhandover ") == 1

@@ -310,7 +310,7 @@ def check_stix(cluster, folder):
     certificate = os.path.join(certificates, reference["external_id"] + ".cert")
     with open(certificate, "rb") as file:
         assert hashlib.sha256(file.read()).hexdigest() == reference["hashes"]["SHA-256"]
-    done(credimus(cluster, "verify", certificate, "--genesis", cluster.genesis))
+    done(credimus(cluster, "verify", certificate, "--genesis", cluster.genesis, "--valid-only"))
     # To another group, the exported indicator is itself a file of reports.
     with open(output, "w") as file:
         json.dump([indicator | {"created_by_ref": "identity--" + indicator["id"].split("--")[1]}], file)

@@ -79,7 +79,8 @@ def run(group: Cluster, topic: str, rows: Rows, liars: int) -> None:
         is_kept = findings[-1] == "kept"
         assert ("BOUND IS BROKEN" in json.dumps(group.members[1].get("/v1/health"))) != is_kept, findings
         group.run("certificate", reader, *jury, "--after", str(number * len(later) // BATCHES), "-o", saved)
-        table = group.run("verify", saved, *trust, *jury, "--format", "csv")
+        group.run("verify", saved, *trust, *jury, expect=3 if findings[-1] == "broken" else 0)
+        table = group.run("verify", saved, *trust, *jury, "--allow-broken-bound", "--format", "csv")
         totals["immediate"] += tally(table, truth)
         case = next(row["subject"] for row in csv.DictReader(table.splitlines()) if row["status"] == "decided")
         group.run("gate", reader, case, *jury, *trust, "--any", "--checked-within", "1h", expect=0 if is_kept else 3)

@@ -54,7 +54,7 @@ def verifies(cluster: Cluster, member: Member, question: str, *options: str) -> 
     file = os.path.join(cluster.directory, "certificate")
     with open(file, "wb") as out:
         out.write(member.get(f"/v1/certificates/{question}"))
-    return json.loads(cluster.run("verify", file, "--genesis", cluster.genesis, "--json", *options))
+    return json.loads(cluster.run("verify", file, "--genesis", cluster.genesis, "--valid-only", "--json", *options))
 
 
 def restart(cluster: Cluster, member: Member) -> None:

@@ -22,7 +22,7 @@ def verify(*options: str, expect: int = 0) -> str:
 
 def table(*options: str) -> dict[str, Any]:
     group.run("certificate", last.directory, "--topic", "quick", "--ballots", *options, "-o", str(saved))
-    return json.loads(verify("--json"))
+    return json.loads(verify("--json", *["--allow-partial"] * ("--limit" in options)))
 
 
 def late_ballots(verified: dict[str, Any]) -> int:

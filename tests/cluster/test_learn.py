@@ -65,8 +65,8 @@ def trusts_later_members(cluster, member, question, old):
     with open(roster, "rb") as file:
         assert said["epoch"] == 6 and said["sha256"] == hashlib.sha256(file.read()).hexdigest(), said
     assert said["members"][0]["key"] == key_of(cluster, cluster.members[0]), said
-    cluster.run("verify", certificate(cluster, member, question, "new.cert"), *by_roster)
-    cluster.run("verify", old, *by_genesis)
+    cluster.run("verify", certificate(cluster, member, question, "new.cert"), *by_roster, "--valid-only")
+    cluster.run("verify", old, *by_genesis, "--valid-only")
     assert "any member can issue a new one" in cluster.run("verify", old, *by_roster, expect=1)
     other = os.path.join(cluster.directory, "other", "genesis.json")
     assert "is not a roster of this group" in cluster.run("verify", old, "--genesis", other, "--roster", roster, expect=2)

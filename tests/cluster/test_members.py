@@ -146,7 +146,7 @@ def check_certificates(cluster, members, question, name):
     for member in members:
         path = os.path.join(cluster.directory, f"{name}.m{member.number}.cert")
         cluster.wait_until(lambda: certified(cluster, member, question, path), f"a certificate of m{member.number}")
-        said = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--json"))
+        said = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only", "--json"))
         assert said["ok"] and said["question"] == question, said
         assert len(said["signers"]) >= 3 and "m1" not in said["signers"], said
     # The genesis of another group is no anchor for it.

@@ -170,7 +170,7 @@ def check_refusals(cluster: Cluster, names: dict[str, str]) -> None:
 
 def check_corrected(cluster: Cluster, names: dict[str, str]) -> None:
     """The nearest thing to a mistake that does work."""
-    cluster.run(*VERIFY.split(), "--max-age", "1.5d")
+    cluster.run(*VERIFY.split(), "--valid-only", "--max-age", "1.5d")
     cluster.run(*ASK.split(), "--deadline", "2h", "--token", "m0/token")
     assert cluster.run("log", "m3", "--member", "m1") == cluster.run("log", "m3", "--member", "1")
     assert cluster.run("token", "new", "spare") != cluster.run("token", "new", "spare")

@@ -87,7 +87,7 @@ class Months:
     def serve(self) -> bool:
         """Whether the gate is open for the newest cases. It answers alike for all with a verdict, so one will do."""
         self.save("--after", str(self.sealed))
-        table = list(csv.DictReader(self.verify("--format=csv").splitlines()))
+        table = list(csv.DictReader(self.verify("--allow-broken-bound", "--format=csv").splitlines()))
         self.sealed += len(table)
         self.count("immediate", table)
         case = next((row["subject"] for row in table if row["status"] == "decided"), None)

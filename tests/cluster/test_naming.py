@@ -34,7 +34,7 @@ with Cluster(4) as cluster:
     said = run("show", "tx-10")
     assert "Reports are missing from m1, m2, m3.\n" in said and "median, open\n" in said, said
     assert "tx-10" in run("show") and "about tx-10" in run("certificate", one, "-o", saved)
-    said = cluster.run("verify", saved, "--genesis", cluster.genesis)
+    said = cluster.run("verify", saved, "--genesis", cluster.genesis, "--valid-only")
     assert "open: no answer leads\n" in said and "about tx-10\n" in said, said
     assert next(csv.DictReader(run("export", one, "--format", "csv").splitlines()))["subject"] == "tx-10"
     said = run("status")

@@ -63,14 +63,14 @@ def the_move_keeps_every_answer(cluster: Cluster) -> None:
     assert ask(cluster, "running", "--owned")[0] == running != ask(cluster, "running")[0]
     assert cluster.members[0].show(running)["items"] == next(names) > 0
     assert cluster.members[0].show(ended)["posterior"] == before
-    verify(cluster, ended)
+    verify(cluster, ended, "--valid-only")
     decide(cluster, running)
     assert "first asker" in verify(cluster, running, "--one-in", "99", expect=3)
 
 
 def ask_says_what_it_joins(cluster: Cluster) -> None:
     assert "a new round" in ask(cluster, "ended", "--owned")[1]
-    verify(cluster, "ended")
+    verify(cluster, "ended", "--valid-only")
     assert "under another title" in ask(cluster, "ended", "--owned", title="Safe?")[1]
     assert "list them as yes,no" in ask(cluster, "ended", "--owned", order="no,yes")[1]
     assert "2.69 to 1" in ask(cluster, "odds", "--decide-at", "0.99")[1]

@@ -73,7 +73,9 @@ def show_and_verify_make_the_same_promise(cluster: Cluster) -> None:
         question = ask(cluster, "Is it so?", "--wait-for-all", *options)
         assert "0 of 4 members have reported, 4 are needed" in run(cluster, "show", question).stdout
         tell(cluster, question, -50, 6, 7, 8)
-        belief, checked = cluster.members[0].show(question), json.loads(verify(cluster, question, "--json").stdout)
+        waivers = ["--allow-independent"] * len(options)
+        belief = cluster.members[0].show(question)
+        checked = json.loads(verify(cluster, question, *waivers, "--json").stdout)
         assert all(belief[name] == checked[name] for name in ("mode", "posterior", "promise", "textbook")), (
             belief,
             checked,
@@ -82,7 +84,7 @@ def show_and_verify_make_the_same_promise(cluster: Cluster) -> None:
         assert [t["name"] for t in belief["promise"]["totals"] if t["kept"]] == ["m1", "m2"][: 1 + len(options)], belief
         for done in (
             run(cluster, "show", question),
-            verify(cluster, question, "--expect", "yes", "--min-probability", "0.99"),
+            verify(cluster, question, "--expect", "yes", "--min-probability", "0.99", *waivers),
         ):
             assert (
                 PROMISE in done.stdout
@@ -97,7 +99,8 @@ def a_loud_liar_and_a_loaded_prior_pass_no_gate(cluster: Cluster) -> None:
     tell(cluster, question, 50, 0.1, -0.1, 0)
     assert cluster.members[0].show(question)["posterior"] == [0.5, 0.5]
     assert "no answer leads" in run(cluster, "show", question).stdout
-    assert "there is no verdict" in verify(cluster, question).stderr
+    assert "it has no verdict" in verify(cluster, question, expect=3).stderr
+    assert "there is no verdict" in verify(cluster, question, "--valid-only").stderr
     verify(cluster, question, "--min-probability", "0.6", expect=3)
 
 
@@ -180,16 +183,18 @@ def the_older_modes_say_what_they_do_not_withstand(cluster: Cluster) -> None:
         assert flaw in said and said.count("\n") == 1, said
     question = ask(cluster, "Did one member decide?", "--evidence", "own", "--cap", "20", "--min-margin", "1")
     tell(cluster, question, 0.1, -0.1, 30)
-    assert "1 of 4 members could have made this answer" in verify(cluster, question, "--expect", "yes").stderr
+    assert "--allow-unpromised" in verify(cluster, question, "--expect", "yes", expect=3).stderr
+    assert "1 of 4 members could have made this answer" in verify(cluster, question, "--allow-unpromised").stderr
     assert "cut off the evidence of 1 member," in run(cluster, "show", question).stdout
     question = ask(cluster, "Did all decide?", "--evidence", "own", "--wait-for-all")
     tell(cluster, question, 2, 2, 2, 2)
-    assert verify(cluster, question).stderr == "" and "cut off" not in run(cluster, "show", question).stdout
+    assert verify(cluster, question, "--allow-unpromised").stderr == ""
+    assert "cut off" not in run(cluster, "show", question).stdout
     question = ask(cluster, "Is it open?", "--evidence", "own")
     tell(cluster, question, 2, 2)
     assert (
         "no verdict, since the question is open; 1 liar could put the lead anywhere between"
-        in verify(cluster, question).stderr
+        in verify(cluster, question, "--valid-only").stderr
     )
 
 

@@ -24,7 +24,7 @@ def decided(cluster, question):
 def check_certificate(cluster, member, question, name):
     path = os.path.join(cluster.directory, name)
     cluster.run("certificate", member.directory, question, "-o", path)
-    said = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--json"))
+    said = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only", "--json"))
     assert said["ok"] and said["question"] == question, said
 
 

@@ -339,7 +339,8 @@ def evidence_of(member: Member, question: str) -> list[dict[str, Any]]:
 def certified(group: Group, member: Member, path: str) -> tuple[Any, ...]:
     with open(group.path("certificate"), "wb") as file:
         file.write(member.get(path))
-    said = json.loads(group.cluster.run("verify", file.name, "--genesis", group.cluster.genesis, "--json"))
+    options = "--genesis", group.cluster.genesis, "--valid-only", "--json"
+    said = json.loads(group.cluster.run("verify", file.name, *options))
     return tuple(said.get(name) for name in ("ok", "question", "status", "outcome", "log_odds_quanta"))
 
 

@@ -117,7 +117,7 @@ def bad_beginnings(cluster: Cluster, old: str) -> None:
 
 
 def judge(cluster: Cluster, path: str, genesis: str, expect: int = 0) -> str:
-    return cluster.run("verify", path, "--genesis", genesis, expect=expect)
+    return cluster.run("verify", path, "--genesis", genesis, "--valid-only", expect=expect)
 
 
 def refusals(cluster: Cluster, old: str, new: str) -> None:

@@ -104,7 +104,7 @@ def names_what_it_dropped(cluster: Cluster, ended: str) -> None:
     path = os.path.join(cluster.directory, "old.cert")
     for member in cluster.members:
         cluster.run("certificate", member.directory, ended, "-o", path)
-        cluster.run("verify", path, "--genesis", cluster.genesis)
+        cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only")
     assert all("3 kB of older history" in log_of(member) for member in cluster.members)
     assert [os.path.exists(os.path.join(m.directory, REPLACED)) for m in cluster.members] == [not one for one in RETAIN]
     cluster.members[0].get("/v1/receipts/batches/0/1")

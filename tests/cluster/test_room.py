@@ -44,7 +44,7 @@ def a_forgotten_verdict_is_still_shown_and_certified(cluster: Cluster) -> None:
     for member in cluster.members[:2]:
         assert member.show(ids[0])["status"] == "undecided"
         cluster.run("certificate", member.directory, ids[0], "-o", certificate)
-        assert "Question 0" in cluster.run("verify", certificate, "--genesis", cluster.genesis)
+        assert "Question 0" in cluster.run("verify", certificate, "--genesis", cluster.genesis, "--valid-only")
 
 
 def what_does_not_fit_is_refused_to_its_sender(cluster: Cluster) -> None:

@@ -59,7 +59,9 @@ def each_claim_is_saved_and_verified(cluster: Cluster) -> None:
         shown = json.loads(verify(cluster, save(cluster, "--topic", "threats", subject), *gates, "--json"))
         verify(cluster, save(cluster, shown["question"]), *gates, "--max-age", "1h")
     verify(cluster, fetch(cluster, f"{ROUTE}?subject=BAD.example."), "--expect", "malicious")
-    assert json.loads(verify(cluster, save(cluster, "--topic", "threats", "disputed.example"), "--json"))["disputed"]
+    assert json.loads(
+        verify(cluster, save(cluster, "--topic", "threats", "disputed.example"), "--valid-only", "--json")
+    )["disputed"]
     for subject in ("lonely.example", "192.0.2.1", 'a\n\nentry "b"\t\x85\x01'):
         verify(cluster, fetch(cluster, f"{ROUTE}?subject={quote(subject)}"), "--absent", subject)
 

@@ -84,9 +84,9 @@ def verify_gives_the_range_and_the_real_tolerance(cluster: Cluster) -> None:
         member.tell_lines([{"topic": "prices", "subject": "split", "value": value, "observed_at": AT}], "final")
     cluster.settle()
     cluster.run("certificate", cluster.members[0].directory, "split", "--topic", "prices", "-o", path)
-    shown = cluster.run("verify", path, "--genesis", cluster.genesis)
+    shown = cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only")
     assert "within" not in shown and "which is 1 in this round" in shown, shown
-    got = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--json"))
+    got = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only", "--json"))
     assert (got["tolerance"], got["low"], got["high"]) == ("1.000", "100.250", "109.750"), got
 
 

@@ -37,7 +37,7 @@ def main() -> None:
         tell(fifth, question, "final")
         certificate = f"{cluster.directory}/last.cert"
         cluster.run("certificate", fifth.directory, question, "-o", certificate)
-        print(cluster.run("verify", certificate, "--genesis", cluster.genesis))
+        print(cluster.run("verify", certificate, "--genesis", cluster.genesis, "--valid-only"))
         check_ledgers(cluster)
 
 

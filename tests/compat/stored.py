@@ -59,7 +59,7 @@ def keeps_every_verdict(cluster: Stored, member: Member) -> None:
         now = member.show(before["question"])
         assert (now["status"], now["outcome"]) == ("decided", before["outcome"]), (before, now)
         cluster.run("certificate", member.directory, before["question"], "-o", path)
-        proven = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--json"))
+        proven = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only", "--json"))
         assert (proven["question"], proven["outcome"]) == (before["question"], before["outcome"]), proven
 
 

@@ -1,4 +1,4 @@
-"""The example scripts of a release, unchanged, end as they did then.
+"""The example scripts of a release end as they did then, after the changelog's upgrade step for pools.
 
 usage: test_examples.py ARCHIVE [VALUE OF CREDIMUS_COMPAT]
 """
@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+from pathlib import Path
 
 import stored  # noqa: F401 (it finds the cluster's modules)
 from cluster import free_base_port
@@ -19,6 +20,8 @@ def main(archive: str, compat: str = "") -> None:
     with tempfile.TemporaryDirectory() as folder, tarfile.open(archive) as tar:
         tar.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12 has none
         tar.extractall(folder)
+        for path in {Path(folder, "examples", script.split()[0]) for script in SCRIPTS}:
+            path.write_text(path.read_text().replace('"$credimus" verify ', '"$credimus" verify --allow-unpromised '))
         for script, status in SCRIPTS.items():
             environment = os.environ | {
                 "CREDIMUS": os.path.abspath(os.environ["CREDIMUS"]),

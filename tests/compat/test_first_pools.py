@@ -62,7 +62,9 @@ def main() -> None:
 
         certificate = os.path.join(group.directory, "first.cert")
         group.run("certificate", group.members[0].directory, by_command, "-o", certificate)
-        assert "arithmetic of release 0.1" in group.run("verify", certificate, "--genesis", group.genesis)
+        assert "arithmetic of release 0.1" in group.run(
+            "verify", certificate, "--genesis", group.genesis, "--valid-only"
+        )
 
 
 main()

@@ -46,7 +46,7 @@ def check_files(cluster: Stored) -> None:
         cluster.run("log", "--check", member.directory)
     for name in sorted(os.listdir(cluster.said)):
         if name.endswith(".cert"):
-            cluster.run("verify", cluster.file(name), "--genesis", cluster.genesis)
+            cluster.run("verify", cluster.file(name), "--genesis", cluster.genesis, "--valid-only")
 
 
 def check_receipts(cluster: Stored, seq: int) -> None:
@@ -103,7 +103,7 @@ def goes_on(cluster: Stored, question: str, name: str) -> None:
     settled(cluster, cluster.members)
     path = os.path.join(cluster.directory, f"{name}.cert")
     cluster.run("certificate", cluster.members[3].directory, question, "-o", path)
-    cluster.run("verify", path, "--genesis", cluster.genesis)
+    cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only")
 
 
 def restores_the_backup(cluster: Stored, member: Member) -> None:

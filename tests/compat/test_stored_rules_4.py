@@ -27,7 +27,7 @@ def lasting(said: object) -> object:
 
 def files_hold(cluster: Stored) -> None:
     for path in pathlib.Path(cluster.said).glob("*.cert"):
-        cluster.run("verify", path, "--genesis", cluster.genesis)
+        cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only")
     for command, name in ((["restore"], "m1.backup"), (["snapshot", "restore"], "m0.snapshot")):
         copy = pathlib.Path(cluster.directory, name)
         shutil.copytree(cluster.members[1].directory, copy, ignore=shutil.ignore_patterns("ledger.db*"))

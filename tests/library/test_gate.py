@@ -46,7 +46,8 @@ def files(folder):
 def check_statuses(folder):
     """The verdict of the vectors: lit, three nats ahead, which is 0.952574126822433...; margin 2; three of four have signed."""
     f = files(folder)
-    genesis = ["--genesis", f["genesis"]]
+    assert "--allow-unpromised" in gate(UNEXPECTED, f["good"], "--genesis", f["genesis"])
+    genesis = ["--genesis", f["genesis"], "--valid-only"]
     for words, expected in [
             ([], HOLDS), (["--expect", "lit"], HOLDS), (["--expect", "dark"], UNEXPECTED), (["--expect", "li"], UNEXPECTED),
             (["--expect", ""], UNEXPECTED), (["--min-margin", "2"], HOLDS), (["--min-margin", "3"], UNEXPECTED),
@@ -88,7 +89,7 @@ def check_jury(folder):
         environment = {**os.environ, "BASE_PORT": str(free_base_port(8)), "CERTIFICATE": str(certificate)}
         done = run(SOURCE / "examples" / "jury" / "gate", SOURCE / "examples" / "jury" / name, env=environment)
         assert done.returncode == expected, f"{name}: exit {done.returncode}\n{done.stdout}{done.stderr}"
-        genesis = ["--genesis", f"{certificate}.genesis.json"]
+        genesis = ["--genesis", f"{certificate}.genesis.json", "--valid-only"]
         gate(HOLDS, certificate, *genesis)
         gate(expected, certificate, *genesis, "--expect", "pass", "--min-probability", "0.9", "--min-margin", "3")
         gate(UNEXPECTED, certificate, *genesis, "--min-margin", "8")

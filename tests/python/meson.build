@@ -4,6 +4,8 @@ foreach name : ['verify', 'member', 'topics', 'follow', 'receipts', 'reports', '
     env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'],
     depends: [credimus, libcredimus])
 endforeach
+test('python defaults', find_program('python3'), args: files('installed.py', 'test_defaults.py'), env: defaults_environment,
+  suite: ['python', 'cluster'], depends: [defaults, libcredimus])
 test('python claims', find_program('python3'), args: files('installed.py', 'test_claims.py'), env: claims_environment,
   suite: ['python', 'cluster'], depends: [claims, libcredimus])
 foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'backtest': 'pandas,polars', 'doubts': 'pandas,pyarrow',

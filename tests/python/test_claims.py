@@ -2,37 +2,36 @@
 
 import json
 import os
+import re
 import sys
 import tempfile
 import time
 import unittest
 from decimal import Decimal
+from functools import partial
 from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from credimus import (
-    InvalidCertificate,
-    NotChecked,
-    UnexpectedVerdict,
-    verify,
-    verify_absence,
-    verify_blocklist,
-    verify_list,
-    verify_report,
-    verify_spot_check,
-    verify_table,
-)
-from credimus._recent_check import RecentCheck, demand_recent_check
+import credimus
+from credimus import InvalidCertificate, NotChecked, UnexpectedVerdict, verify_report, verify_spot_check
+from credimus._recent_check import JuryProofs
+from credimus._spared import RESERVED_NETWORKS
 
 sys.path.append(str(Path(__file__).parents[1] / "oracle"))
 import checks
 import dockets
+import topics
 
 CLAIMS = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
 GENESIS = CLAIMS["genesis"].encode()
 FILES = {case["about"]: case["file"].encode() for case in CLAIMS["cases"]}
 FAILURES = {"invalid": InvalidCertificate, "not checked": NotChecked, "unexpected": UnexpectedVerdict}
+# These certificates test the formats. The defaults have tests of their own.
+verify, verify_absence, verify_blocklist, verify_list, verify_table = (
+    partial(getattr(credimus, name), valid_only=True)
+    for name in ("verify", "verify_absence", "verify_blocklist", "verify_list", "verify_table")
+)
 
 
 def judge(case: dict[str, Any], claim: str = "belief", not_before_us: int = 0, **pins: object) -> object:
@@ -130,9 +129,9 @@ class Claims(unittest.TestCase):
 
         def gate(age: int = 600, sealed: int = 7, one_in: int = 4, tested: int = 4, **changes: object) -> None:
             table = checks.with_late([], tested=tested, **changes).encode()
-            recent = RecentCheck(table, check, dockets.SECONDS + age - 3600)
+            recent = JuryProofs(table, check, dockets.SECONDS + age - 3600)
             with mock.patch("time.time", return_value=dockets.SECONDS + age):
-                demand_recent_check(dockets.logged(since=sealed).encode(), recent, GENESIS, None, {"one_in": one_in})
+                credimus.verify(dockets.logged(since=sealed).encode(), GENESIS, one_in=one_in, _proofs=recent)
 
         gate()
         for words, changes in {
@@ -142,6 +141,23 @@ class Claims(unittest.TestCase):
             "another spot check than number 3": {"tested": 20, "one_in": 0},
         }.items():  # fmt: skip
             self.assertRaisesRegex(UnexpectedVerdict, words, gate, **changes)
+
+    def test_by_default_a_gate_needs_fresh_proof_that_the_bound_is_not_broken(self) -> None:
+        def gate(table: str, age: int = 600, **waivers: bool) -> None:
+            with mock.patch("time.time", return_value=dockets.SECONDS + age):
+                credimus.verify(case.encode(), GENESIS, _proofs=JuryProofs(table.encode()), **waivers)
+
+        group = topics.Group({}, logged=topics.array(dockets.CASE, {}), epoch=1, rules=12)
+        case, broken = dockets.as_version(4, group.of_logged()), checks.with_late([], broken=3, finding=2)
+        gate(checks.with_late([]))
+        gate(checks.with_late([], checks=...), age=10**6)
+        for words, table, age in [
+            ("bound broken", broken, 600), ("out of date", checks.with_late([]), 601), ("proves no", "", 600),
+            ("proves no", dockets.table(dockets.ROWS), 600),
+        ]:  # fmt: skip
+            self.assertRaisesRegex(UnexpectedVerdict, f"{words}.*allow_broken_bound", gate, table, age)
+            gate(table, age, allow_broken_bound=True)
+        self.assertRaises(InvalidCertificate, gate, broken.replace("case 107", "case 108"))
 
     def test_each_question_gets_its_answer_and_its_record(self) -> None:
         for case in CLAIMS["tracks"]:
@@ -203,6 +219,23 @@ class Claims(unittest.TestCase):
                     self.assertEqual((found.state, found.entry.subject if found.entry else ""), (state, subject), probe)
                     self.assertEqual(got.blocks(probe), state == "listed")
                     self.assertEqual(got.blocks(probe, disputed=True), state != "free")
+
+    def test_a_list_blocks_nothing_reserved_wide_or_unblocked(self) -> None:
+        spared = ["0.0.0.0/0", "8.0.0.0/9", "127.0.0.1", "10.1.0.0/16", "::1", "com", "printer.local"]
+        entries = [f"{one}\t0\t3\tdecided" for one in [*spared, "192.0.2.0/29", "192.128.0.0/10", "bad.example"]]
+        group = topics.Group({"threats": [*entries, "192.0.2.5\t1\t3\tdecided"]}, witnesses=2, has_covers=True)
+        file = group.of_list().encode()
+        self.assertEqual(verify_list(file, GENESIS).listed(), [
+            "192.0.2.0/30", "192.0.2.4", "192.0.2.6/31", "192.128.0.0/11", "192.160.0.0/13", "192.169.0.0/16",
+            "192.170.0.0/15", "192.172.0.0/14", "192.176.0.0/12", "bad.example",
+        ])  # fmt: skip
+        blocks = verify_blocklist(file, GENESIS).blocks
+        self.assertEqual([one for one in [*spared, "8.8.8.8", "192.168.1.1", "192.0.2.5"] if blocks(one)], [])
+        self.assertTrue(all(map(blocks, ["192.0.2.4", "192.169.0.1", "bad.example"])))
+
+    def test_the_reserved_networks_are_the_commands(self) -> None:
+        source = (Path(__file__).parents[2] / "src/common/publish/filter.c").read_text()
+        self.assertEqual(tuple(re.findall(r'"([0-9a-f.:]+/\d+)"', source)), RESERVED_NETWORKS)
 
     def test_entries_have_their_reach_and_witnesses(self) -> None:
         entries = verify_blocklist(FILES["a list with covers"], GENESIS)

@@ -142,7 +142,8 @@ class Members(unittest.TestCase):
             cluster.settle()
             for member, row in list(zip(members, totals, strict=True))[is_silent:]:
                 member.tell(question, "all", loglik=row, ack="final")
-            belief, verdict = members[6].read(question), verify(members[6].certificate(question), cluster.genesis)
+            belief = members[6].read(question)
+            verdict = verify(members[6].certificate(question), cluster.genesis, valid_only=True)
             self.assertEqual(belief.mode, "independent" if independent else "median")
             table = decide([None] * is_silent + totals[is_silent:], names, independent=independent, prior=prior)
             hint = IF_INDEPENDENT * table.enough_if_independent  # a certificate lacks the totals of other hypotheses
@@ -202,7 +203,10 @@ class Members(unittest.TestCase):
 
     def test_an_older_mode_makes_no_promise_and_keeps_its_terms(self) -> None:
         question = members[0].ask("older", ["yes", "no"], evidence="own", cap=1, ack="final")
-        for it in (members[0].read(question), verify(members[0].certificate(question), cluster.genesis)):
+        for it in (
+            members[0].read(question),
+            verify(members[0].certificate(question), cluster.genesis, valid_only=True),
+        ):
             self.assertEqual((it.promise, it.textbook), (None, None))
             self.assertIn("no promise", it.explain())
         self.assertRaisesRegex(Refused, "^cap: ", members[0].ask, "newer", ["yes", "no"], cap=1)

@@ -100,19 +100,23 @@ class GroupChecks(unittest.TestCase):
             checker.answer_spot_check(check, truth | {"first": "legit"})
             position, before = self.table("door", after=position).until, after
             assert_gate(after)
+            if after == "broken":
+                self.assertRaisesRegex(UnexpectedVerdict, "broken", MEMBERS[1].gate, "door", "first", GROUP.genesis)
+                self.assertRaisesRegex(UnexpectedVerdict, "broken", list, MEMBERS[1].results("door", GROUP.genesis))
+            MEMBERS[1].gate("door", "first", GROUP.genesis, allow_broken_bound=after == "broken")
         assert_gate("dates from", 0)
         MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers=["m1", "m0"])
         for why, error in ("fetching", TimeoutError), ("dropped", Refused):
             lacked = Refused({"status": 404, "error": "NOT_FOUND", "detail": "it is lacking", "spot_check": why})
-            with mock.patch("credimus._member.fetch_recent_check", side_effect=lacked), self.assertRaises(error):
+            with mock.patch("credimus._member.fetch_proofs", side_effect=lacked), self.assertRaises(error):
                 MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, timeout=2)
             lacked = Refused({"status": 404, "error": "UNKNOWN_QUESTION", "detail": "it is lacking", "verdict": why})
-            with mock.patch("credimus._member.fetch_recent_check", side_effect=lacked), self.assertRaises(error):
+            with mock.patch("credimus._member.fetch_proofs", side_effect=lacked), self.assertRaises(error):
                 MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, timeout=2)
         with self.assertRaisesRegex(UnexpectedVerdict, "the word of m0"):
             MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers="m00")
         self.assertRaisesRegex(UnexpectedVerdict, "the word of m0", self.table, "door", checkers=[])
-        with mock.patch("credimus._recent_check.time", mock.Mock(time=lambda: time.time() - 3600)):
+        with mock.patch("credimus._verify.time", mock.Mock(time=lambda: time.time() - 3600)):
             assert_gate("from the future")
 
     def test_old_cases_do_not_open_the_gate(self) -> None:

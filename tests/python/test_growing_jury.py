@@ -23,7 +23,7 @@ with Cluster(3, engine="native") as cluster:
 
     for rows in 1, 1, 0:
         file = first.table_certificate("pay", position, limit=1, ballots=True)
-        table = verify_table(file, trust, one_in=20, after=position)
+        table = verify_table(file, trust, one_in=20, after=position, allow_partial=True)
         assert [[it.name for it in call] for call in table.jurors()] == [["m0", "m1", "m2"]] * rows
         assert (trust.epoch, table.caseload.missing) == (1, 0)
         position = table.until

@@ -28,6 +28,7 @@ from credimus import (
     verify,
     verify_table,
 )
+from credimus._recent_check import JuryProofs
 
 chance = np.random.default_rng(dice().getrandbits(64))
 KNOWN = 1000
@@ -78,7 +79,8 @@ class Juries(unittest.TestCase):
         for case, demands in (1, {"expect": False}), (1, {"one_in": 1000}), (2, {}):
             self.assertRaises(UnexpectedVerdict, gate, case, **demands)
         self.assertRaisesRegex(UnexpectedVerdict, "no final verdict", gate, 2, one_in=20)
-        with patch("credimus._member.await_answer", return_value=(first.certificate(waiting.result().question), b"")):
+        another = first.certificate(waiting.result().question), JuryProofs(first.table_certificate("door"))
+        with patch("credimus._member.await_answer", return_value=another):
             self.assertRaises(UnexpectedVerdict, gate, 2)
         self.assertRaises(TimeoutError, list, first.verdicts(topic="door", follow=True, timeout=0.1))
         with socket.create_server(("127.0.0.1", 0)) as mute:
@@ -128,7 +130,7 @@ class Juries(unittest.TestCase):
         verdict = verify(single, trust, topic="mail", subject="107", expect="True", one_in=20)
         self.assertEqual((verdict.jury, verdict.probabilities), (Jury(20, False, 40, 7), {}))
         self.assertEqual((verdict.jury, verdict.explain()), (belief.jury, belief.explain()))
-        head = verify_table(first.table_certificate("mail", limit=2), trust)
+        head = verify_table(first.table_certificate("mail", limit=2), trust, allow_partial=True)
         tail = verify_table(rest := first.table_certificate("mail", head.until), trust, after=head.until)
         self.assertEqual(
             [row[::2] for row in (*head, *tail)], [("107", "True", 7), ("0107", None, 7), ("é=A", "False", 7)]

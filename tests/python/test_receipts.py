@@ -37,8 +37,10 @@ class AcrossEpochs(unittest.TestCase):
     def test_a_pinned_roster_refuses_certificates_from_before_it(self) -> None:
         roster = f"{cluster.directory}/roster"
         cluster.run("roster", "save", cluster.members[0].directory, "-o", roster)
-        self.assertEqual(verify(first.certificate(question), cluster.genesis, roster=roster).members, 5)
-        self.assertIsNone(verify(old_certificate, cluster.genesis).outcome)
+        self.assertEqual(
+            verify(first.certificate(question), cluster.genesis, roster=roster, valid_only=True).members, 5
+        )
+        self.assertIsNone(verify(old_certificate, cluster.genesis, valid_only=True).outcome)
         self.assertRaises(InvalidCertificate, verify, old_certificate, cluster.genesis, roster=roster)
 
     def test_a_certificate_of_another_group_is_called_so(self) -> None:

@@ -9,16 +9,19 @@ import subprocess
 import tempfile
 import unittest
 from datetime import datetime, timedelta, timezone
+from functools import partial
 from pathlib import Path
 from unittest.mock import Mock, patch
 
 import credimus
 from cluster import dice
-from credimus import InvalidCertificate, UnexpectedVerdict, _library, verify
+from credimus import InvalidCertificate, UnexpectedVerdict, _library
 from installed import SOURCE
 
 VECTORS = json.loads((SOURCE / "tests/vectors/formats/vectors.json").read_bytes())
 GOOD, GENESIS = VECTORS["certificates"][0]["file"].encode(), VECTORS["genesis"]["json"].encode()
+# That verdict is a pool's.
+verify = partial(credimus.verify, allow_unpromised=True)
 
 
 class Verify(unittest.TestCase):
@@ -33,7 +36,7 @@ class Verify(unittest.TestCase):
         with patch("credimus._verify.library", spy), patch("credimus._trust.library", spy):
             self.assertEqual([verify(GOOD, trust).outcome for _ in range(2)], ["lit"] * 2)
             self.assertRaises(InvalidCertificate, verify, GOOD[:-20] + GOOD[-20:].swapcase(), trust)
-        self.assertEqual([name for name, _, _ in spy.method_calls], ["credimus_trust_track"] * 3)
+        self.assertEqual([name for name, _, _ in spy.method_calls], ["credimus_rely"] * 3)
 
     def test_files_are_read_by_path_and_as_windows_saves_them(self) -> None:
         example = SOURCE / "examples" / "verify"
@@ -77,6 +80,7 @@ class Verify(unittest.TestCase):
     def test_the_structures_are_laid_out_as_in_the_header(self) -> None:
         claims = [f"CREDIMUS_GENESIS_SIZE == {_library.GENESIS_SIZE}"]
         constants = ("SCRATCH_SIZE", "NOT_CHECKED", "LIST", "MEMBERS_MAX", "HYPOTHESES_MAX", "TOTAL_MAX", "WEIGHT_ONE")
+        constants += ("VALID_ONLY", "ALLOW_UNPROMISED", "ALLOW_PARTIAL", "ALLOW_BROKEN_BOUND")
         constants += ("TABLE", "TWO_HISTORIES", "NO_ANSWER", "UNREADABLE", "SPOT_JSON", "SPOT_HTML", "SPOT_TEXT_SIZE")
         claims += [f"CREDIMUS_{name} == {getattr(_library, name)}" for name in constants]
         for kind in (one for one in vars(_library).values() if hasattr(one, "_fields_")):

@@ -103,7 +103,7 @@ def check_question(cluster, question, genesis, cases):
         assert cbor.decode(entry) == belief and belief[1].hex() == question
         assert roots.setdefault(said["size"], said["root"]) == said["root"], "two roots of one size"
     check_note(file.decode(), genesis)
-    cluster.run("verify", write(cluster, file), "--genesis", cluster.genesis, "--expect", "yes")
+    cluster.run("verify", write(cluster, file), "--genesis", cluster.genesis, "--expect", "yes", "--allow-unpromised")
 
 
 def write(cluster, file):

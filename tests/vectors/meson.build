@@ -30,3 +30,11 @@ test('claims by the manual', find_program('python3'), args: files('claims/test_p
   depends: [claims, credimus], suite: ['vectors', 'slow'])
 test('claims review', find_program('python3'), args: files('claims/test_review.py'), env: claims_environment,
   depends: credimus, suite: ['vectors', 'slow'])
+
+# What one can act on, by default and with each waiver; tests/python and tests/browser read these rows too.
+defaults = custom_target('defaults', input: '../oracle/defaults.py', output: 'defaults.json', build_by_default: true,
+  depend_files: files('../oracle/checks.py', '../oracle/claims.py', '../oracle/dockets.py', '../oracle/topics.py', '../oracle/tracks.py'),
+  command: [find_program('python3'), '-B', '@INPUT@', '@OUTPUT@'])
+defaults_environment = {'DEFAULTS': defaults.full_path(), 'CREDIMUS': credimus.full_path()}
+test('defaults library', executable('test_vectors_defaults', 'defaults/test_library.c', dependencies: [arrays_dep, library_dep, jansson, cmocka]),
+  args: defaults, suite: 'vectors')

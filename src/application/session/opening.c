@@ -10,7 +10,7 @@
 
 enum { OPENING_TIMEOUT_MS = 30000 };
 /* The size of the options in the first release. */
-#define OPENING_OPTIONS_BYTES sizeof(struct credimus_client_options)
+#define OPENING_OPTIONS_BYTES offsetof(struct credimus_client_options, waivers)
 
 static int opening_refuse(struct credimus_client *client, enum status status, const struct config_detail *detail) {
     return status == STATUS_NO_SPACE ? session_lack_memory(client)
@@ -30,6 +30,8 @@ static int opening_check(struct credimus_client *client, const struct credimus_c
             (texts[i].text[0] == '\0' || strnlen(texts[i].text, CONFIG_PATH_BYTES) == CONFIG_PATH_BYTES))
             return session_say(client, CREDIMUS_E_ARGUMENT, "%s: expected NULL, or 1 to %d bytes", texts[i].name,
                                CONFIG_PATH_BYTES - 1);
+    if (options->waivers >= 2 * CREDIMUS_ALLOW_BROKEN_BOUND)
+        return session_say(client, CREDIMUS_E_ARGUMENT, "waivers: expected those of credimus/rely.h");
     if ((options->directory == NULL) == (options->url == NULL))
         return session_say(client, CREDIMUS_E_ARGUMENT, "options: give either directory or url");
     if (options->directory != NULL && client_is_url(options->directory))
@@ -102,6 +104,8 @@ static int opening_fill(struct credimus_client *client, const struct credimus_cl
     SESSION_TRY(session_take_struct(client, "options", given, OPENING_OPTIONS_BYTES, &options, sizeof options));
     SESSION_TRY(opening_check(client, &options));
     client->timeout_ms = options.timeout_ms > 0 ? options.timeout_ms : OPENING_TIMEOUT_MS;
+    /* A program that was built without the field could waive nothing, so it keeps what its release did. */
+    client->waivers = given->size < sizeof options ? CREDIMUS_VALID_ONLY : (uint32_t)options.waivers;
     client->bounds.cancel_file = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (client->bounds.cancel_file < 0) return session_say(client, CREDIMUS_E_MEMORY, "no file descriptor is left");
     SESSION_TRY(opening_aim(client, &options));

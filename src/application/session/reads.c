@@ -6,8 +6,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
-enum { SESSION_PATH_BYTES_MAX = 4096 };
+enum { SESSION_PATH_BYTES_MAX = 4096, SESSION_TABLE_PATH_BYTES = 3 * CREDIMUS_TOPIC_SIZE + 32 };
 
 /* A file has a handover for each epoch, and so no small bound. */
 int session_fetch(struct credimus_client *client, const char *path, struct reply *reply) {
@@ -28,12 +29,47 @@ void session_follow(struct credimus_client *client, const struct reply *file) {
                                 sizeof client->scratch, &client->roster);
 }
 
+int session_rely(struct credimus_client *client, struct slice file, struct credimus_reliance reliance,
+                 struct credimus_judgement *judgement) {
+    struct timespec now = {0};
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    reliance.size = sizeof reliance;
+    reliance.now_us = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+    reliance.waivers |= client->waivers;
+    judgement->size = sizeof *judgement;
+    judgement->findings = &client->findings;
+    return credimus_rely(client->trust, file.data, file.bytes, &reliance, client->scratch, sizeof client->scratch,
+                         judgement);
+}
+
+int session_refuse_unexpected(struct credimus_client *client, const char *what,
+                              const struct credimus_judgement *judgement) {
+    static const char *const ways[][2] = {
+        {"valid-only", "the waiver CREDIMUS_VALID_ONLY"},
+        {"allow-unpromised", "the waiver CREDIMUS_ALLOW_UNPROMISED"},
+        {"allow-partial", "the waiver CREDIMUS_ALLOW_PARTIAL"},
+        {"allow-broken-bound", "the waiver CREDIMUS_ALLOW_BROKEN_BOUND"},
+        {"one-in", "the inquiry's one_in"},
+        {"allow-independent", "the inquiry's allows_independent"},
+        {"max-age", "the inquiry's not_before_us"},
+    };
+    for (size_t i = 0; judgement->waiver != NULL && i < sizeof ways / sizeof *ways; i++) {
+        if (strcmp(ways[i][0], judgement->waiver) != 0) continue;
+        (void)session_say(client, CREDIMUS_E_UNEXPECTED, "%s %s; %s can accept that", what, judgement->fault,
+                          ways[i][1]);
+        (void)snprintf(client->outcome.name, sizeof client->outcome.name, "%s", judgement->code);
+        return CREDIMUS_E_UNEXPECTED;
+    }
+    return session_say(client, CREDIMUS_E_UNEXPECTED, "%s %s", what, judgement->fault);
+}
+
 /* Verdicts. */
 
 struct session_wait {
     char id[QUESTION_TEXT_BYTES];
     struct credimus_inquiry inquiry;
     struct reply certificate;
+    struct reply jury_table; /* for a calibrated jury's case */
 };
 
 static int session_judge(struct credimus_client *client, struct slice file, const struct credimus_inquiry *inquiry,
@@ -71,35 +107,53 @@ static int session_judge_verdict(struct credimus_client *client, const struct se
     const struct slice file = slice_of(wait->certificate.text, wait->certificate.bytes);
     const struct credimus_inquiry plain = {.demand.question = wait->inquiry.demand.question};
     const struct credimus_belief *belief = &client->findings.claim.belief;
-    const char *missed = "", *fault = "";
-    const int answer = session_judge(client, file, &wait->inquiry, &missed);
+    const struct credimus_reliance reliance = {
+        .inquiry = wait->inquiry,
+        .jury_table = (const uint8_t *)(wait->jury_table.text != NULL ? wait->jury_table.text : ""),
+        .jury_table_size = wait->jury_table.bytes};
+    struct credimus_judgement judgement = {0};
+    const char *fault = "";
+    const int answer = session_rely(client, file, reliance, &judgement);
     const bool is_valid = answer == CREDIMUS_HOLDS || (answer == CREDIMUS_UNEXPECTED &&
                                                        session_judge(client, file, &plain, &fault) == CREDIMUS_HOLDS);
     if (!is_valid)
         return session_say(client, CREDIMUS_E_UNTRUSTED, "the certificate from %s is refused: %s",
-                           client_base(client->connection), answer == CREDIMUS_UNEXPECTED ? fault : missed);
+                           client_base(client->connection), answer == CREDIMUS_UNEXPECTED ? fault : judgement.fault);
     session_follow(client, &wait->certificate);
     if (belief->verdict.status != CREDIMUS_DECIDED)
         return belief->is_open
                    ? session_is_open(client, NULL)
                    : session_say(client, CREDIMUS_E_UNDECIDED, "the question has ended without a verdict");
-    if (answer == CREDIMUS_HOLDS) return 0;
-    return session_say(client, CREDIMUS_E_UNEXPECTED, "the verdict is valid, but %s", missed);
+    return answer == CREDIMUS_HOLDS ? 0 : session_refuse_unexpected(client, "the verdict is valid, but", &judgement);
+}
+
+/* Where any table of the case's jury is, or an empty path. If the member hides the jury, the judge misses that proof. */
+static void session_put_table_path(const struct credimus_client *client, const json_t *question,
+                                   char ret_path[SESSION_TABLE_PATH_BYTES]) {
+    const char *topic = reply_text(question, "topic", "");
+    char escaped[3 * CREDIMUS_TOPIC_SIZE];
+    ret_path[0] = '\0';
+    if (!json_is_object(json_object_get(question, "jury")) || strlen(topic) >= CREDIMUS_TOPIC_SIZE) return;
+    if ((client->waivers & (CREDIMUS_VALID_ONLY | CREDIMUS_ALLOW_BROKEN_BOUND)) != 0) return;
+    path_escape(topic, escaped);
+    (void)snprintf(ret_path, SESSION_TABLE_PATH_BYTES, "/v1/topics/%s/table?limit=1", escaped);
 }
 
 /* The member keeps the JSON ready, while a certificate costs both sides. */
 static int session_look(struct credimus_client *client, void *context) {
     struct session_wait *wait = context;
-    char path[sizeof "/v1/certificates/" + QUESTION_TEXT_BYTES];
+    char path[sizeof "/v1/certificates/" + QUESTION_TEXT_BYTES], table_path[SESSION_TABLE_PATH_BYTES];
     struct reply question;
     (void)snprintf(path, sizeof path, "/v1/questions/%s", wait->id);
     int code = requests_get_object(client, path, &question);
     if (code == 0 && strcmp(reply_text(question.json, "status", ""), "open") == 0)
         code = session_is_open(client, question.json);
+    session_put_table_path(client, question.json, table_path);
     reply_free(&question);
     SESSION_TRY(code);
     (void)snprintf(path, sizeof path, "/v1/certificates/%s", wait->id);
     SESSION_TRY(session_fetch(client, path, &wait->certificate));
+    if (table_path[0] != '\0') SESSION_TRY(session_fetch(client, table_path, &wait->jury_table));
     return session_judge_verdict(client, wait);
 }
 
@@ -123,6 +177,7 @@ int credimus_client_wait(struct credimus_client *client, const uint8_t id[CREDIM
     if (certificate_size != NULL) *certificate_size = wait.certificate.bytes;
     if (certificate != NULL) *certificate = session_hand_over(&wait.certificate);
     reply_free(&wait.certificate);
+    reply_free(&wait.jury_table);
     return code;
 }
 

@@ -10,5 +10,11 @@ int session_fetch(struct credimus_client *client, const char *path, struct reply
 void session_follow(struct credimus_client *client, const struct reply *file);
 /* Takes the text out of a reply, for credimus_client_free. */
 void *session_hand_over(struct reply *file);
+/* Asks the judge, with this machine's clock and the client's waivers. The findings go to the client. */
+int session_rely(struct credimus_client *client, struct slice file, struct credimus_reliance reliance,
+                 struct credimus_judgement *judgement) MUST_USE;
+/* Notes CREDIMUS_E_UNEXPECTED. `what` goes before the judge's clause. A default's refusal has its code as the error's name. */
+int session_refuse_unexpected(struct credimus_client *client, const char *what,
+                              const struct credimus_judgement *judgement);
 
 #endif

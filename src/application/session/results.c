@@ -98,20 +98,24 @@ static int results_take_rows(struct credimus_client *client, struct results_call
 static int results_judge(struct credimus_client *client, struct results_call *call, bool is_from_now) {
     const struct credimus_inquiry inquiry = {.demand = {.kind = CREDIMUS_TABLE, .topic = call->following.topic},
                                              .after = is_from_now ? NULL : call->following.position};
-    struct credimus_inquiry bounded = inquiry;
-    const char *fault = "";
-    const uint8_t *file = (const uint8_t *)call->table.text;
-    bounded.one_in = is_from_now ? 0 : call->following.one_in;
-    int answer = credimus_trust_track(client->trust, file, call->table.bytes, &bounded, client->scratch,
-                                      sizeof client->scratch, &client->findings, NULL, NULL, &call->track, &fault);
+    /* The next table goes on where this one ends, so none is cut short. */
+    struct credimus_reliance reliance = {.inquiry = inquiry,
+                                         .waivers = is_from_now ? CREDIMUS_VALID_ONLY : CREDIMUS_ALLOW_PARTIAL};
+    struct credimus_judgement judgement = {.track = &call->track};
+    const struct slice file = slice_of(call->table.text, call->table.bytes);
+    reliance.inquiry.one_in = is_from_now ? 0 : call->following.one_in;
+    const int answer = session_rely(client, file, reliance, &judgement);
     if (answer == CREDIMUS_UNEXPECTED &&
-        credimus_trust_judge(client->trust, file, call->table.bytes, &inquiry, client->scratch,
-                             sizeof client->scratch, &client->findings, NULL) == CREDIMUS_HOLDS)
-        return session_say(client, CREDIMUS_E_UNEXPECTED, "the results are valid, but their table fails one_in: %s",
-                           fault);
+        credimus_trust_judge(client->trust, file.data, file.bytes, &inquiry, client->scratch, sizeof client->scratch,
+                             &client->findings, NULL) == CREDIMUS_HOLDS)
+        return session_refuse_unexpected(client,
+                                         judgement.waiver != NULL
+                                             ? "the results are valid, but"
+                                             : "the results are valid, but their table fails one_in:",
+                                         &judgement);
     if (answer != CREDIMUS_HOLDS)
         return session_say(client, CREDIMUS_E_UNTRUSTED, "the table from %s is refused: %s",
-                           client_base(client->connection), fault);
+                           client_base(client->connection), judgement.fault);
     session_follow(client, &call->table);
     if (!is_from_now) return results_take_rows(client, call);
     memcpy(call->following.position, client->findings.docket.until, CREDIMUS_POSITION_SIZE);

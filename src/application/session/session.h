@@ -32,6 +32,7 @@ struct credimus_client {
     struct client *connection; /* NULL: the open has failed */
     struct client_bounds bounds;
     uint32_t timeout_ms;
+    uint32_t waivers;
     bool has_met;         /* the server has named our group, and no request has failed since */
     bool may_have_landed; /* a write of the present call */
     struct session_outcome outcome;

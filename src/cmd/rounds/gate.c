@@ -23,6 +23,7 @@ enum {
     OPTION_CHECKER,
     OPTION_TOPIC,
     OPTION_GENESIS,
+    OPTION_ALLOW_BROKEN_BOUND,
     OPTION_EXPECT,
     OPTION_ONE_IN,
     OPTION_MIN_ACCURACY,
@@ -40,6 +41,7 @@ static const struct option_spec options[] = {
     {"checker", "NAME,...", "with --checked-within: require that one of these members has answered that check", 0},
     {"topic", "NAME", "the jury, or the topic of questions", 0},
     TRUSTING_OPTION,
+    VERIFY_BROKEN_BOUND_OPTION,
     {"expect", "HYPOTHESIS", "the verdict that passes (default: pass)", 0},
     {"one-in", "K",
      "require a bound of 1 wrong verdict in K, if cases are like the known ones or the checker answers truly", 0},
@@ -59,8 +61,9 @@ enum { GATE_AGAIN = -1 };
 struct gate_wait {
     const struct invocation *invocation;
     struct client *client;
-    bool knows_jury, is_of_questions;
-    struct reply table, check; /* with --checked-within, like the next two */
+    bool knows_jury, is_of_questions, is_calibrated;
+    struct reply table;
+    struct reply check; /* with --checked-within, like the next two */
     uint64_t within_us, since_s;
     char outcome[SUBJECT_BYTES_MAX + 1];     /* by the member's word; empty if there is none */
     char said[sizeof(struct config_detail)]; /* what it is waiting for */
@@ -191,11 +194,13 @@ static int gate_look_at_last_check(struct gate_wait *wait) {
 /* Any table proves what the jury's spot checks have found. */
 static int gate_look_at_checks(struct gate_wait *wait) {
     const uint64_t now_us = command_wall_us();
-    if (!option_given(wait->invocation, OPTION_CHECKED_WITHIN)) return COMMAND_DONE;
+    const bool wants_kept = option_given(wait->invocation, OPTION_CHECKED_WITHIN);
+    if (!wants_kept && (!wait->is_calibrated || option_given(wait->invocation, OPTION_ALLOW_BROKEN_BOUND)))
+        return COMMAND_DONE;
     wait->since_s = (now_us - num_min_u64(wait->within_us, now_us) + 999999) / 1000000;
     reply_free(&wait->table);
     const int code = gate_get_of_jury(wait, "table?limit=1", &wait->table);
-    return code == COMMAND_DONE ? gate_look_at_last_check(wait) : code;
+    return code == COMMAND_DONE && wants_kept ? gate_look_at_last_check(wait) : code;
 }
 
 static int gate_look(struct gate_wait *wait, const char *path, struct reply *ret_certificate) {
@@ -206,6 +211,7 @@ static int gate_look(struct gate_wait *wait, const char *path, struct reply *ret
     if (code != COMMAND_DONE) return code;
     (void)snprintf(certificate, sizeof certificate, "/v1/certificates/%.32s", reply_text(reply.json, "question", ""));
     (void)snprintf(wait->outcome, sizeof wait->outcome, "%s", reply_text(reply.json, "outcome", ""));
+    wait->is_calibrated = json_is_object(json_object_get(reply.json, "jury"));
     if (strcmp(reply_text(reply.json, "status", ""), "open") == 0) code = gate_wait_for_round(wait, reply.json);
     reply_free(&reply);
     if (code == COMMAND_DONE) code = gate_get(wait, certificate, ret_certificate);
@@ -249,9 +255,12 @@ static int gate_verify(const struct gate_wait *wait, struct slice certificate) {
              option_given(invocation, OPTION_ANY) ? wait->outcome : option_text(invocation, OPTION_EXPECT, "pass"));
     gate_set(&verify, "subject", invocation->arguments[1]);
     if (certificate.data == NULL) return verify_check_options(&verify);
-    const struct recent_check recent = {gate_bytes_of(&wait->table), gate_bytes_of(&wait->check), wait->since_s,
-                                        option_text(invocation, OPTION_CHECKER, NULL)};
-    return verify_run_on(&verify, certificate, option_given(invocation, OPTION_CHECKED_WITHIN) ? &recent : NULL);
+    const struct judge_terms terms = {.checkers = option_text(invocation, OPTION_CHECKER, NULL),
+                                      .proofs = {.table = gate_bytes_of(&wait->table),
+                                                 .wants_kept = option_given(invocation, OPTION_CHECKED_WITHIN),
+                                                 .since_s = wait->since_s,
+                                                 .check = gate_bytes_of(&wait->check)}};
+    return verify_run_on(&verify, certificate, &terms);
 }
 
 static int gate_run(const struct invocation *invocation) {
@@ -292,10 +301,11 @@ const struct command command_gate = {
     .name = "gate",
     .arguments = "MEMBER_DIR SUBJECT",
     .help = "Wait for a verdict in a topic, then fetch its certificate and verify it",
-    .exit_statuses = "0: the group certified the expected verdict, and it meets your requirements.\n"
-                     "1: there was no verdict in time, or no valid certificate.\n"
-                     "2: a usage error, such as a topic or an answer that the group does not have.\n"
-                     "3: the group decided otherwise or could not decide, or a requirement is not met.",
+    .exit_statuses =
+        "0: the group certified the expected verdict, and it meets your requirements.\n"
+        "1: there was no verdict in time, or no valid certificate.\n"
+        "2: a usage error, such as a topic or an answer that the group does not have.\n"
+        "3: the group decided otherwise or could not decide, the bound is broken, or a requirement is not met.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

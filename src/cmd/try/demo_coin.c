@@ -115,9 +115,9 @@ int demo_tell_coin(struct demo *demo) {
         code = demo_run_unseen(demo, COMMAND_DONE,
                                DEMO_WORDS("certificate", "m3", demo->question, "-o", COIN_CERTIFICATE));
     if (code == COMMAND_DONE)
-        code =
-            demo_run_unseen(demo, COMMAND_DONE,
-                            DEMO_WORDS("verify", COIN_CERTIFICATE, "--genesis", GENESIS_FILE, "--expect", "heads"));
+        code = demo_run_unseen(demo, COMMAND_DONE,
+                               DEMO_WORDS("verify", COIN_CERTIFICATE, "--genesis", GENESIS_FILE, "--expect", "heads",
+                                          "--allow-independent"));
     if (code == COMMAND_DONE) code = coin_explain(demo, belief);
     json_decref(belief);
     return code;

@@ -386,10 +386,13 @@ int demo_tell_healing(struct demo *demo) {
 /* --- the certificate --- */
 
 static int judge_certificates(struct demo *demo) {
-    int code = demo_run(demo, 0, DEMO_WORDS("verify", DEMO_VERDICT, "--genesis", GENESIS_FILE, "--expect", "yes"));
+    int code = demo_run(
+        demo, 0,
+        DEMO_WORDS("verify", DEMO_VERDICT, "--genesis", GENESIS_FILE, "--expect", "yes", "--allow-unpromised"));
     if (code != COMMAND_DONE) return code;
     demo_say("A certificate holds signatures over one root, and the hashes that link that root to the verdict. "
              "If you trust the genesis file, you need to trust nobody else. "
+             "A pool has no bound on wrong verdicts, so it passes only with --allow-unpromised. "
              "Now we change one byte in a copy: 7 becomes 6 in the title.");
     code = demo_run(demo, COMMAND_REFUSED, DEMO_WORDS("verify", FORGED, "--genesis", GENESIS_FILE));
     if (code != COMMAND_DONE) return code;

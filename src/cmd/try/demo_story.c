@@ -45,7 +45,8 @@ static void story_print_commands(const struct demo *demo) {
     (void)printf("    %s verify %s/%s --genesis %s/%s --format nft\n", us, directory, DEMO_LIST, directory,
                  GENESIS_FILE);
     if (demo->is_whole) {
-        (void)printf("    %s verify %s/%s --genesis %s/%s\n", us, directory, DEMO_VERDICT, directory, GENESIS_FILE);
+        (void)printf("    %s verify %s/%s --genesis %s/%s --allow-unpromised\n", us, directory, DEMO_VERDICT,
+                     directory, GENESIS_FILE);
         (void)printf("    %s proof verify %s/%s --genesis %s/%s\n", us, directory, DEMO_PROOF, directory,
                      GENESIS_FILE);
     }

@@ -63,8 +63,13 @@ static void check_view_print_immediate(FILE *out, const struct group_check *chec
         check_view_percent(immediate->high, CHECK_ONE), immediate->one_in, check_finding_name(immediate->finding));
 }
 
-static void check_view_print_unchecked(FILE *out, const struct check_history *history,
-                                       const struct group_check *check) {
+static void check_view_print_unchecked(FILE *out, const struct verified_jury *jury, const struct group_check *check) {
+    const struct check_history *history = &jury->checks;
+    if (jury->caseload.pending > 0 || jury->caseload.lapsed > 0)
+        (void)fprintf(out,
+                      "  Cases of the jury that have begun and are in no table: %" PRIu64 " still open, %" PRIu64
+                      " lapsed.\n",
+                      jury->caseload.pending, jury->caseload.lapsed);
     if (check->left_out > 0)
         (void)fprintf(out, "  Cases that are left out, since they had no quorum: %" PRIu64 ".\n", check->left_out);
     if (check->skipped > 0)
@@ -91,7 +96,7 @@ void check_view_print(FILE *out, const struct verify_result *result, const struc
     check_view_print_promise(out, check);
     check_view_print_members(out, check);
     check_view_print_immediate(out, check);
-    check_view_print_unchecked(out, &result->table.jury.checks, check);
+    check_view_print_unchecked(out, &result->table.jury, check);
     if (result->check.boxes.bytes > 0)
         (void)fputs("  It has the members' ballots, and they give the same sample and table here.\n", out);
 }
@@ -104,21 +109,12 @@ json_t *check_view_json(const struct verify_result *result, const struct group_c
     text_put_text(&text, "}, \"history\": {");
     check_json_put_history(&text, &result->table.jury.checks);
     text_format(&text, "}, \"recomputed\": %s", result->check.boxes.bytes > 0 ? "true" : "false");
+    text_format(&text, ", \"caseload\": {\"pending\": %" PRIu64 ", \"lapsed\": %" PRIu64 "}",
+                result->table.jury.caseload.pending, result->table.jury.caseload.lapsed);
     check_json_put_time(&text, "as_of", result->as_of_us);
     text_put_text(&text, "}");
     json_t *json = shown_parsed(&text);
     MUST(json_object_update_new(json, table_view_range(&result->table)));
     signers_add(json, result);
     return json;
-}
-
-bool check_view_is_by(const struct group_check *check, const char *checkers) {
-    const struct slice checker = slice_of_text(check->members[check->checker].name);
-    if (checkers == NULL) return true;
-    for (const char *name = checkers;; name++) {
-        const size_t bytes = strcspn(name, ",");
-        if (slice_equal(slice_of(name, bytes), checker)) return true;
-        name += bytes;
-        if (*name == '\0') return false;
-    }
 }

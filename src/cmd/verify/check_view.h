@@ -11,7 +11,5 @@
 /* `check` is the result's record. If it has ballots, the table must have been computed again. */
 void check_view_print(FILE *out, const struct verify_result *result, const struct group_check *check);
 json_t *check_view_json(const struct verify_result *result, const struct group_check *check);
-/* Whether its checker is among these names, which commas separate. NULL takes in everybody. */
-bool check_view_is_by(const struct group_check *check, const char *checkers);
 
 #endif

@@ -19,7 +19,7 @@ static void doubts_print_open(const struct record_belief *belief) {
     if (!mode_is_trimmed(belief->mode) && !belief->about.is_number && belief->contributors > 0 &&
         belief->live.members > 0)
         doubts_print_range(&belief->live);
-    (void)fputs("; --expect requires one\n", stderr);
+    (void)fputc('\n', stderr);
 }
 
 void doubts_print(const struct verify_result *result) {

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "arrays/group_table.h"
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
@@ -26,7 +27,6 @@
 #include "cmd/verify/table_view.h"
 #include "cmd/verify/trusting.h"
 #include "crypto/sha256.h"
-#include "home/clock_guard.h"
 #include "home/config.h"
 #include "home/keys.h"
 #include "subject/subject.h"
@@ -43,6 +43,10 @@ enum {
     OPTION_EXPECT,
     OPTION_ONE_IN,
     OPTION_ALLOW_INDEPENDENT,
+    OPTION_ALLOW_UNPROMISED,
+    OPTION_ALLOW_PARTIAL,
+    OPTION_ALLOW_BROKEN_BOUND,
+    OPTION_VALID_ONLY,
     OPTION_THRESHOLD,
     OPTION_MIN_MARGIN,
     OPTION_MIN_PROBABILITY,
@@ -79,16 +83,19 @@ enum { VERIFY_UNEXPECTED = 3 };
 static const struct option_spec options[] = {
     TRUSTING_OPTION,
     {"expect", "HYPOTHESIS", "require a decision for this hypothesis or number", 0},
-    {"one-in", "K", "require a bound of at most 1 wrong verdict in K questions or cases", 0},
-    {"allow-independent", NULL, "with --one-in: accept the asker's claim that the members' evidence is independent",
-     0},
+    {"one-in", "K", "require at most 1 wrong verdict in K questions or cases (default for an asked question: 99)", 0},
+    {"allow-independent", NULL, "accept the asker's claim that the members' evidence is independent", 0},
+    {"allow-unpromised", NULL, "accept an asked number, pool or standing question, which has no bound", 0},
+    {"allow-partial", NULL, "accept a table that ends before its jury's last case, or lacks their count", 0},
+    VERIFY_BROKEN_BOUND_OPTION,
+    {"valid-only", NULL, "apply no default: accept whatever is valid and meets the other options", 0},
     {"threshold", "FRACTION", "require signatures from at least this share of the members, like 9/10", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
     {"min-probability", "P", "require at least this claimed probability, like 0.9; see --min-accuracy", 0},
     {"title", "TEXT", "require exactly this title, so that a certificate for another question can't pass", 0},
     PINNED_OPTION,
     {"remember", "FILE", "keep the newest members in this file, and refuse earlier ones and other histories", 0},
-    {"max-age", "TIME", "require a certificate no older than this, like 90s, 2h or 7d; a standing verdict can change",
+    {"max-age", "TIME", "require an age of at most this, like 90s, 2h or 7d (default for whatever can change: 1h)",
      0},
     {"min-support", "N", "require a verdict with at least this support; with --format, leave out entries with less",
      0},
@@ -125,12 +132,12 @@ struct verify_case {
     struct verify_policy policy;
     struct subject subject;
     struct question_id question;
-    uint64_t max_missing;
-    const struct recent_check *recent; /* may be NULL */
+    struct judge_terms terms;
     struct list_output output;
     struct verify_result result;
     struct certificate parts;
     uint8_t scratch[CERTIFICATE_BYTES_MAX];
+    uint8_t proofs_scratch[CERTIFICATE_BYTES_MAX];
     uint8_t *bytes; /* owned */
     void *ballots;  /* likewise */
 };
@@ -386,18 +393,6 @@ static int check_title(const struct invocation *invocation, const struct verify_
                                file->result.is_calibration ? "the calibration of a family" : title);
 }
 
-/* A certificate from the future would pass for fresh until that day. */
-static int verify_check_future(const struct invocation *invocation, const struct verify_result *result) {
-    char date[RFC3339_BYTES], now[RFC3339_BYTES];
-    uint64_t now_us = command_wall_us();
-    if (!option_given(invocation, OPTION_MAX_AGE) || result->as_of_us <= now_us + (uint64_t)CLOCK_GUARD_STEP_US)
-        return COMMAND_DONE;
-    return verify_not_as_asked(
-        invocation, STATUS_CLOCK_AHEAD,
-        "from the future, so its age is unknown: it dates from %s, and this machine's clock shows %s",
-        rfc3339_put(result->as_of_us, RFC3339_MICROS, date), rfc3339_put(now_us, RFC3339_SECONDS, now));
-}
-
 /* Every other spelling is absent even from a list that has the subject, and a reader would take the one for the other. */
 static int verify_check_spelling(const struct invocation *invocation, const struct verify_result *result) {
     char text[SUBJECT_BYTES_MAX + 1], canonical[SUBJECT_BYTES_MAX + 1];
@@ -473,52 +468,15 @@ static int verify_check_report(const struct invocation *invocation, struct verif
     return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "%s%s", flaw, name);
 }
 
-static bool verify_wants_whole(const struct invocation *invocation) {
-    return option_given(invocation, OPTION_WHOLE) || option_given(invocation, OPTION_MAX_MISSING);
-}
-
-/* A check's table can't be cut short, but cases can fall before it. Those that lapse are counted only for the whole jury. */
-static int verify_check_checker_and_gaps(const struct invocation *invocation, const struct verify_case *file) {
-    const uint64_t lapsed = file->result.table.jury.caseload.lapsed;
-    struct group_check check;
-    char flaw[256];
-    if (file->result.claim != CLAIM_CHECK) return COMMAND_DONE;
-    MUST(group_check_read(file->result.check.record, &check));
-    if (!check_view_is_by(&check, option_text(invocation, OPTION_CHECKER, NULL)))
-        (void)snprintf(flaw, sizeof flaw, "it is the word of %s, whom --checker does not name",
-                       check.members[check.checker].name);
-    else if (option_given(invocation, OPTION_LATEST) && file->result.table.jury.checks.ended > check.link.number)
-        (void)snprintf(flaw, sizeof flaw, "it is not the latest: spot check %" PRIu64 " has ended since",
-                       file->result.table.jury.checks.ended);
-    else if (option_given(invocation, OPTION_BALLOTS) && file->result.check.boxes.bytes == 0)
-        (void)snprintf(flaw, sizeof flaw, "it lacks the ballots; save it with `credimus certificate --ballots`");
-    else if (verify_wants_whole(invocation) && (uint128)check.left_out + check.skipped + lapsed > file->max_missing)
-        (void)snprintf(flaw, sizeof flaw,
-                       "cases are in no checked table: %" PRIu64 " had no quorum, %" PRIu64
-                       " were skipped, and %" PRIu64
-                       " of the jury's have lapsed, where --max-missing allows %" PRIu64,
-                       check.left_out, check.skipped, lapsed, file->max_missing);
-    else
-        return COMMAND_DONE;
-    return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "%s", flaw);
-}
-
-/* Whoever serves a table chooses its end, and can take its count off. */
-static int verify_check_whole(const struct invocation *invocation, const struct verify_case *file) {
-    const struct verified_table *table = &file->result.table;
-    const uint64_t missing = table->pending + table->lapsed;
-    char flaw[160] = "it lacks the count of its jury's cases";
-    if (!verify_wants_whole(invocation) || file->result.claim == CLAIM_CHECK) return COMMAND_DONE;
-    if (table->sealed_later > 0)
-        (void)snprintf(flaw, sizeof flaw, "cases were sealed after its end: %" PRIu64, table->sealed_later);
-    else if (missing > file->max_missing)
-        (void)snprintf(flaw, sizeof flaw,
-                       "cases have begun and have no row: %" PRIu64 " open and %" PRIu64
-                       " lapsed, where --max-missing allows %" PRIu64,
-                       table->pending, table->lapsed, file->max_missing);
-    else if (table->is_counted)
-        return COMMAND_DONE;
-    return verify_not_as_asked(invocation, STATUS_MISSING, "%s", flaw);
+static int verify_check_latest_and_ballots(const struct invocation *invocation, const struct verify_result *result) {
+    const uint64_t ended = result->table.jury.checks.ended;
+    if (option_given(invocation, OPTION_LATEST) && ended > result->check.number)
+        return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME,
+                                   "it is not the latest: spot check %" PRIu64 " has ended since", ended);
+    if (option_given(invocation, OPTION_BALLOTS) && result->check.boxes.bytes == 0)
+        return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME,
+                                   "it lacks the ballots; save it with `credimus certificate --ballots`");
+    return COMMAND_DONE;
 }
 
 /* A belief may have its subject as the asker spelled it. An absence counts only for the canonical spelling, because
@@ -577,43 +535,44 @@ static int verify_check_history(const struct invocation *invocation, const struc
         is_saved ? path : "FILE");
 }
 
-/* It is judged by the same trust as the verdict, whose texts still lie in the scratch. */
-static int verify_judge_beside(const struct invocation *invocation, const struct verify_case *file,
-                               struct slice certificate, enum verify_wanted wanted, struct verify_case *beside) {
-    const struct verify_policy policy = {.pinned = file->policy.pinned,
-                                         .has_threshold = file->policy.has_threshold,
-                                         .threshold = file->policy.threshold,
-                                         .wanted = wanted,
-                                         .topic = file->result.topic_name};
-    const struct history history = history_of(certificate);
-    enum verify_step step;
-    const int code = verify_check_history(invocation, file, &history);
-    if (code != COMMAND_DONE) return code;
-    const enum status status = verify_certificate(certificate, &file->trusting.genesis, &policy, beside->scratch,
-                                                  sizeof beside->scratch, &beside->result, &step);
-    if (status == STATUS_OK) return COMMAND_DONE;
-    return command_refuse(invocation, status_name(status), "REFUSED the proof of the jury's spot checks: %s",
-                          verify_step_fault(step));
+static enum check_finding verify_repeat_check(void *context, const struct group_check *check, struct slice boxes,
+                                              uint64_t since_s) {
+    struct group_table *table = malloc(group_table_repeat_bytes(check, boxes));
+    (void)context;
+    CHECK(table != NULL);
+    const enum check_finding finding = group_table_repeat(check, boxes, table) == STATUS_OK
+                                           ? group_table_finding_since(table, since_s).finding
+                                           : FINDING_NONE;
+    free(table);
+    return finding;
 }
 
-static int verify_check_recent(const struct invocation *invocation, const struct verify_case *file) {
-    const struct recent_check *recent = file->recent;
-    struct verify_case *table = calloc(2, sizeof *table), *check = table + 1;
-    char room[RECENT_CHECK_FLAW_BYTES];
-    const char *flaw = NULL;
-    CHECK(table != NULL);
-    int code = verify_judge_beside(invocation, file, recent->table, WANTED_TABLE, table);
-    if (code == COMMAND_DONE)
-        flaw = recent_check_history_flaw(recent, &file->result, &table->result, file->policy.one_in, room);
-    if (code == COMMAND_DONE && flaw == NULL && recent->check.bytes == 0)
-        flaw = "the member has not served the last spot check";
-    if (code == COMMAND_DONE && flaw == NULL)
-        code = verify_judge_beside(invocation, file, recent->check, WANTED_CHECK, check);
-    if (code == COMMAND_DONE && flaw == NULL)
-        flaw = recent_check_flaw(recent, &table->result.table.jury, &check->result, room);
-    free(table);
-    if (flaw == NULL) return code;
-    return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "%s", flaw);
+static int verify_print_refusal(const struct invocation *invocation, const struct judge_refusal *refusal) {
+    const char *path = invocation->arguments[0];
+    if (refusal->is_invalid) return command_refuse(invocation, refusal->code, "REFUSED %s", refusal->text);
+    if (refusal->waiver == NULL)
+        (void)command_refuse(invocation, refusal->code, "NOT AS ASKED %s: valid, but %s", path, refusal->text);
+    else
+        (void)command_refuse(invocation, refusal->code, "NOT AS ASKED %s: valid, but %s; --%s can accept that", path,
+                             refusal->text, refusal->waiver);
+    return VERIFY_UNEXPECTED;
+}
+
+static int verify_ask_judge(const struct invocation *invocation, struct verify_case *file) {
+    const struct slice proofs[] = {file->terms.proofs.table, file->terms.proofs.check};
+    struct judge_refusal refusal;
+    for (size_t i = 0; i < sizeof proofs / sizeof *proofs; i++) {
+        if (proofs[i].bytes == 0) continue;
+        const struct history history = history_of(proofs[i]);
+        const int code = verify_check_history(invocation, file, &history);
+        if (code != COMMAND_DONE) return code;
+    }
+    file->terms.now_us = command_wall_us();
+    file->terms.proofs.repeat = verify_repeat_check;
+    if (judge_accepts(&file->result, &file->trusting.genesis, &file->policy, &file->terms, file->proofs_scratch,
+                      sizeof file->proofs_scratch, &refusal))
+        return COMMAND_DONE;
+    return verify_print_refusal(invocation, &refusal);
 }
 
 /* Of a valid certificate. */
@@ -655,11 +614,9 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     if (code == COMMAND_DONE) code = check_title(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_case(invocation, &file->result, only);
     if (code == COMMAND_DONE) code = verify_check_report(invocation, file);
-    if (code == COMMAND_DONE) code = verify_check_whole(invocation, file);
-    if (code == COMMAND_DONE) code = verify_check_checker_and_gaps(invocation, file);
-    if (code == COMMAND_DONE) code = verify_check_future(invocation, &file->result);
+    if (code == COMMAND_DONE) code = verify_check_latest_and_ballots(invocation, &file->result);
     if (code == COMMAND_DONE) code = verify_check_spelling(invocation, &file->result);
-    if (code == COMMAND_DONE && file->recent != NULL) code = verify_check_recent(invocation, file);
+    if (code == COMMAND_DONE) code = verify_ask_judge(invocation, file);
     if (code == COMMAND_DONE) code = verify_remember(invocation, file, &history);
     if (code != COMMAND_DONE) return code;
     if (file->policy.wanted == WANTED_LIST) return verify_write_list(file);
@@ -690,14 +647,14 @@ static int verify_take_accuracy(const struct invocation *invocation, uint32_t *r
                           text, ACCURACY_SCALE);
 }
 
-/* Uses this machine's clock. */
+/* Uses this machine's clock. To the judge, a time of 0 would mean that no age was named. */
 static int verify_take_age(const struct invocation *invocation, uint64_t *ret_not_before_us) {
     uint64_t most_us, now_us = command_wall_us();
     const char *age = option_text(invocation, OPTION_MAX_AGE, NULL);
     if (age == NULL) return COMMAND_DONE;
     if (options_duration(age, &most_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "max-age", age);
-    *ret_not_before_us = now_us - num_min_u64(most_us, now_us);
+    *ret_not_before_us = most_us < now_us ? now_us - most_us : 1;
     return COMMAND_DONE;
 }
 
@@ -814,23 +771,34 @@ static int verify_take_policy(const struct invocation *invocation, struct verify
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_ONE_IN, ONE_IN_MIN, UINT32_MAX, 0, &one_in);
     policy->one_in = (uint32_t)one_in;
     policy->allows_independent = option_given(invocation, OPTION_ALLOW_INDEPENDENT);
-    if (code == COMMAND_DONE && policy->allows_independent && one_in == 0)
-        code = command_misuse(invocation, "--allow-independent needs --one-in K");
     policy->min_margin = (uint32_t)margin;
     policy->min_support = policy->wanted == WANTED_LIST ? 0 : (uint32_t)support;
     return code;
 }
 
+static int verify_take_terms(const struct invocation *invocation, struct judge_terms *terms) {
+    static const struct {
+        uint32_t option, waiver;
+    } waivers[] = {{OPTION_VALID_ONLY, JUDGE_VALID_ONLY},
+                   {OPTION_ALLOW_UNPROMISED, JUDGE_ALLOW_UNPROMISED},
+                   {OPTION_ALLOW_PARTIAL, JUDGE_ALLOW_PARTIAL},
+                   {OPTION_ALLOW_BROKEN_BOUND, JUDGE_ALLOW_BROKEN_BOUND}};
+    for (size_t i = 0; i < sizeof waivers / sizeof *waivers; i++)
+        if (option_given(invocation, waivers[i].option)) terms->waivers |= waivers[i].waiver;
+    terms->checkers = option_text(invocation, OPTION_CHECKER, terms->checkers);
+    terms->wants_whole = option_given(invocation, OPTION_WHOLE) || option_given(invocation, OPTION_MAX_MISSING);
+    return option_number(invocation, OPTION_MAX_MISSING, 0, INT64_MAX, 0, &terms->max_missing);
+}
+
 static int verify_run_case(const struct invocation *invocation, bool is_dry, const struct slice *given,
-                           const struct recent_check *recent) {
+                           const struct judge_terms *terms) {
     if (!option_given(invocation, OPTION_GENESIS))
         return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     struct verify_case *file = calloc(1, sizeof *file);
     CHECK(file != NULL);
-    file->recent = recent;
+    if (terms != NULL) file->terms = *terms;
     int code = verify_take_policy(invocation, &file->policy);
-    if (code == COMMAND_DONE)
-        code = option_number(invocation, OPTION_MAX_MISSING, 0, INT64_MAX, 0, &file->max_missing);
+    if (code == COMMAND_DONE) code = verify_take_terms(invocation, &file->terms);
     if (code == COMMAND_DONE) code = verify_take_pins(invocation, file);
     if (code == COMMAND_DONE) code = verify_take_output(invocation, &file->output);
     if (code == COMMAND_DONE) code = verify_load_trust(invocation, file);
@@ -843,8 +811,8 @@ static int verify_run_case(const struct invocation *invocation, bool is_dry, con
     return code;
 }
 
-int verify_run_on(const struct invocation *invocation, struct slice certificate, const struct recent_check *recent) {
-    return verify_run_case(invocation, false, &certificate, recent);
+int verify_run_on(const struct invocation *invocation, struct slice certificate, const struct judge_terms *terms) {
+    return verify_run_case(invocation, false, &certificate, terms);
 }
 
 int verify_check_options(const struct invocation *invocation) {
@@ -857,10 +825,10 @@ const struct command command_verify = {
     .name = "verify",
     .arguments = "FILE.cert --genesis FILE",
     .help = "Check a certificate offline, using only the genesis",
-    .exit_statuses = "0: enough of the group's members signed it, and it meets your requirements.\n"
+    .exit_statuses = "0: enough of the group's members signed it, and it meets the defaults and your requirements.\n"
                      "1: the certificate is invalid or unreadable.\n"
                      "2: nothing was checked, because of a usage error, an unusable genesis or a newer format.\n"
-                     "3: it is valid, but does not meet your requirements.",
+                     "3: it is valid, but fails a default or one of your requirements.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

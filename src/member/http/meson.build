@@ -6,7 +6,7 @@ foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'adopted.j
   'reports.js', 'scales.js', 'series.js', 'session.js', 'tell.js', 'terms.js', 'topic.js', 'topics.js', 'covers.js', 'trie.js', 'trust.js',
   'verify.js', 'why.js', 'entries.js', 'growth.js', 'pulse.js', 'sources.js', 'unblock.js', 'bans.js', 'hosts.js', 'pager.js', 'promise.js',
   'certified.js', 'ballots.js', 'case.js', 'decided.js', 'docket.js', 'jurors.js', 'jury.js', 'rows.js', 'tracked.js', 'earned.js',
-  'boxes.js', 'checked.js', 'findings.js', 'measured.js', 'logged.js', 'proven.js', 'curves.js', 'record.js']
+  'boxes.js', 'checked.js', 'findings.js', 'measured.js', 'logged.js', 'proven.js', 'curves.js', 'record.js', 'defaults.js']
   page_sources += files('../../../web' / name)
 endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',

@@ -37,7 +37,7 @@ libcredimus_static = custom_target('libcredimus.a',
 install_headers('../../../include/credimus/decide.h', '../../../include/credimus/evidence.h',
   '../../../include/credimus/arrays.h', '../../../include/credimus/spot_check.h', '../../../include/credimus/spot_report.h',
   '../../../include/credimus/group_check.h', '../../../include/credimus/report.h', '../../../include/credimus/track.h',
-  '../../../include/credimus/backtest.h', '../../../include/credimus/verify.h', subdir: 'credimus')
+  '../../../include/credimus/backtest.h', '../../../include/credimus/rely.h', '../../../include/credimus/verify.h', subdir: 'credimus')
 import('pkgconfig').generate(libcredimus,
   name: 'credimus', filebase: 'credimus',
   description: 'Check verdicts of a Credimus group offline; build and sign evidence',

@@ -6,6 +6,7 @@
 #include "library/audited.h"
 #include "library/cases.h"
 #include "library/promised.h"
+#include "library/relied.h"
 #include "library/trusted.h"
 #include "verifier/accuracy.h"
 #include "verifier/probability.h"
@@ -32,6 +33,11 @@ _Static_assert(CREDIMUS_BELIEF == (int)WANTED_BELIEF && CREDIMUS_ABSENCE == (int
 _Static_assert(CREDIMUS_FREE == (int)LIST_ABSENT && CREDIMUS_LISTED == (int)LIST_LISTED &&
                    CREDIMUS_DISPUTED == (int)LIST_DISPUTED,
                "the public numbers are the list's");
+_Static_assert(CREDIMUS_VALID_ONLY == JUDGE_VALID_ONLY && CREDIMUS_ALLOW_UNPROMISED == JUDGE_ALLOW_UNPROMISED &&
+                   CREDIMUS_ALLOW_PARTIAL == JUDGE_ALLOW_PARTIAL &&
+                   CREDIMUS_ALLOW_BROKEN_BOUND == JUDGE_ALLOW_BROKEN_BOUND,
+               "the public numbers are the judge's");
+_Static_assert(CREDIMUS_FAULT_SIZE >= JUDGE_TEXT_BYTES, "any refusal fits");
 
 /* State shared by all entry points. */
 struct judging {
@@ -44,6 +50,7 @@ struct judging {
     int answer;        /* CREDIMUS_HOLDS and so on */
     bool is_unchecked; /* a CREDIMUS_MISUSE that is not the caller's fault */
     bool takes_checks; /* the caller has somewhere to put a spot check */
+    bool leaves_age;   /* to the judge, whose refusal can name the date */
 };
 
 static void library_copy_text(char *to, size_t size, struct slice text) {
@@ -212,8 +219,10 @@ static enum status library_take_requirements(struct judging *judging, struct cre
 static enum status library_examine(struct judging *judging, struct slice certificate, void *scratch,
                                    size_t scratch_size) {
     enum verify_step failed;
-    enum status status = verify_certificate(certificate, &judging->genesis, &judging->policy, scratch, scratch_size,
-                                            &judging->result, &failed);
+    struct verify_policy policy = judging->policy;
+    if (judging->leaves_age) policy.not_before_us = 0;
+    enum status status =
+        verify_certificate(certificate, &judging->genesis, &policy, scratch, scratch_size, &judging->result, &failed);
     judging->step = verify_step_text(failed);
     judging->fault = verify_step_fault(failed);
     judging->is_unchecked = verify_step_is_unchecked(failed);
@@ -372,18 +381,27 @@ int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, co
                                   scratch, scratch_size, claim, &listing, fault);
 }
 
-static enum status library_inquire(struct judging *judging, const struct credimus_trust *trust, struct slice file,
+static enum status library_compare(struct judging *judging, const struct credimus_trust *trust, struct slice file,
                                    const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size) {
     const struct history_fork *fork = NULL;
     judging->fault = "the history begins after the roster, or the scratch is too small to compare it";
     if (inquiry->history != NULL)
         TRY(trusted_find_fork(trust, slice_of(inquiry->history, inquiry->history_size), file, scratch, scratch_size,
                               &fork));
-    if (fork != NULL) {
-        judging->answer = CREDIMUS_TWO_HISTORIES;
-        judging->fault = "keys of this group have signed two histories, and this is not the one you trust";
-        return STATUS_CONFLICT;
-    }
+    if (fork == NULL) return STATUS_OK;
+    judging->answer = CREDIMUS_TWO_HISTORIES;
+    judging->fault = "keys of this group have signed two histories, and this is not the one you trust";
+    return STATUS_CONFLICT;
+}
+
+static enum status library_inquire(struct judging *judging, const struct credimus_trust *trust, struct slice file,
+                                   const struct credimus_reliance *reliance, void *scratch, size_t scratch_size) {
+    const struct credimus_inquiry *inquiry = &reliance->inquiry;
+    const struct slice proofs[] = {{reliance->jury_table, reliance->jury_table_size},
+                                   {reliance->last_check, reliance->last_check_size}};
+    TRY(library_compare(judging, trust, file, inquiry, scratch, scratch_size));
+    for (size_t i = 0; i < sizeof proofs / sizeof *proofs; i++)
+        if (proofs[i].bytes > 0) TRY(library_compare(judging, trust, proofs[i], inquiry, scratch, scratch_size));
     /* The other calls have nowhere to put a table, so they don't know this kind. */
     struct credimus_demand demand = inquiry->demand;
     const bool wants_check = demand.kind == CREDIMUS_CHECKED_TABLE && judging->takes_checks;
@@ -396,6 +414,26 @@ static enum status library_inquire(struct judging *judging, const struct credimu
     judging->policy.allows_independent = inquiry->allows_independent != 0;
     judging->policy.pinned = &trust->newest;
     return library_examine(judging, file, scratch, scratch_size);
+}
+
+static void library_fill_findings(struct credimus_findings *findings, const struct judging *judging) {
+    library_fill_claim(&findings->claim, judging);
+    library_fill_listing(&findings->listing, &judging->result);
+    library_fill_range(&findings->range, &judging->result.belief);
+    library_fill_promise(&findings->promise, &judging->result);
+    library_fill_cases(findings, &judging->result);
+    findings->epoch = judging->result.roster.epoch;
+}
+
+static void library_fill_judgement(const struct credimus_judgement *to, const struct judging *judging,
+                                   struct slice file) {
+    struct credimus_belief unwanted;
+    if (to->findings != NULL) library_fill_findings(to->findings, judging);
+    if (to->account != NULL) *to->account = library_account_of(&judging->result.table);
+    if (to->track != NULL) library_fill_track(to->track, &judging->result);
+    if (to->audit != NULL)
+        audited_fill(to->audit, to->findings != NULL ? &to->findings->claim.belief : &unwanted, &judging->result,
+                     file);
 }
 
 int credimus_trust_judge(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
@@ -426,21 +464,68 @@ int credimus_trust_track(const struct credimus_trust *trust, const uint8_t *cert
                          struct credimus_findings *findings, struct credimus_account *account,
                          struct credimus_audit *audit, struct credimus_track *track, const char **fault) {
     const struct slice file = slice_of(certificate, certificate_size);
+    const struct credimus_reliance reliance = {.inquiry = *inquiry};
     struct judging judging = {.genesis = trust->genesis, .answer = CREDIMUS_MISUSE, .takes_checks = audit != NULL};
-    if (library_inquire(&judging, trust, file, inquiry, scratch, scratch_size) != STATUS_OK) {
+    if (library_inquire(&judging, trust, file, &reliance, scratch, scratch_size) != STATUS_OK) {
         if (fault != NULL) *fault = library_fault(&judging, file, scratch, scratch_size);
         return judging.is_unchecked ? CREDIMUS_NOT_CHECKED : judging.answer;
     }
-    library_fill_claim(&findings->claim, &judging);
-    library_fill_listing(&findings->listing, &judging.result);
-    library_fill_range(&findings->range, &judging.result.belief);
-    library_fill_promise(&findings->promise, &judging.result);
-    library_fill_cases(findings, &judging.result);
-    if (account != NULL) *account = library_account_of(&judging.result.table);
-    if (track != NULL) library_fill_track(track, &judging.result);
-    if (audit != NULL) audited_fill(audit, &findings->claim.belief, &judging.result, file);
-    findings->epoch = judging.result.roster.epoch;
+    library_fill_judgement(
+        &(struct credimus_judgement){.findings = findings, .account = account, .audit = audit, .track = track},
+        &judging, file);
     return CREDIMUS_HOLDS;
+}
+
+static struct judge_terms library_terms_of(const struct credimus_reliance *reliance, judge_repeater *repeat,
+                                           void *context) {
+    return (struct judge_terms){
+        .now_us = reliance->now_us,
+        .waivers = reliance->waivers,
+        .wants_whole = reliance->wants_whole != 0,
+        .max_missing = reliance->max_missing,
+        .checkers = reliance->checkers,
+        .proofs = {.table = {reliance->jury_table, reliance->jury_table_size},
+                   .wants_kept = reliance->checked_since_s > 0,
+                   .since_s = reliance->checked_since_s,
+                   .check = {reliance->last_check, reliance->last_check_size},
+                   .repeat = repeat,
+                   .context = context},
+    };
+}
+
+static int library_conclude(struct credimus_judgement *judgement, int answer, const char *code, const char *waiver,
+                            const char *fault) {
+    judgement->code = code;
+    judgement->waiver = waiver;
+    judgement->memory_size = 0;
+    library_copy_text(judgement->fault, sizeof judgement->fault, slice_of_text(fault));
+    return answer;
+}
+
+int library_rely(const struct credimus_trust *trust, struct slice file, const struct credimus_reliance *reliance,
+                 judge_repeater *repeat, void *context, void *scratch, size_t scratch_size,
+                 struct credimus_judgement *judgement) {
+    const struct judge_terms terms = library_terms_of(reliance, repeat, context);
+    struct judging judging = {
+        .genesis = trust->genesis, .answer = CREDIMUS_MISUSE, .takes_checks = true, .leaves_age = true};
+    struct judge_refusal refusal;
+    const enum status status = library_inquire(&judging, trust, file, reliance, scratch, scratch_size);
+    if (status != STATUS_OK)
+        return library_conclude(judgement, judging.is_unchecked ? CREDIMUS_NOT_CHECKED : judging.answer,
+                                status_name(status), NULL, library_fault(&judging, file, scratch, scratch_size));
+    /* What a certificate decodes to is never longer than itself, so the rest of the scratch is free for a gate's proofs. */
+    const size_t used = file.bytes < scratch_size ? file.bytes : scratch_size;
+    if (!judge_accepts(&judging.result, &judging.genesis, &judging.policy, &terms, (uint8_t *)scratch + used,
+                       scratch_size - used, &refusal))
+        return library_conclude(judgement, refusal.is_invalid ? CREDIMUS_INVALID : CREDIMUS_UNEXPECTED, refusal.code,
+                                refusal.waiver, refusal.text);
+    library_fill_judgement(judgement, &judging, file);
+    if (judgement->account != NULL && judging.result.claim == CLAIM_CHECK) {
+        const struct caseload *load = &judging.result.table.jury.caseload;
+        *judgement->account =
+            (struct credimus_account){.pending = load->pending, .lapsed = load->lapsed, .is_counted = 1};
+    }
+    return library_conclude(judgement, CREDIMUS_HOLDS, NULL, NULL, "");
 }
 
 static bool library_take_entry(struct credimus_list *place, struct list_entry *ret_entry) {

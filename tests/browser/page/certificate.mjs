@@ -18,7 +18,7 @@ pageTest('genesis pinned then verified, remembered, and removed on request', asy
   await page.reload();
   await see(page, '#certificate', /Verified in your browser\d of 8 members signed this verdict; the 3\/4 threshold requires 6/);
   await seeCount(page, '#certificate li', 12);
-  assert.equal((await downloadAndRun(page, 'Download', 'verify')).question, world.asked.decided);
+  assert.equal((await downloadAndRun(page, 'Download', 'verify', '--valid-only')).question, world.asked.decided);
   await press(page, 'Trust settings');
   await press(page, 'Remove the pin');
   await see(page, '.check.unpinned');
@@ -155,7 +155,7 @@ pageTest('a certificate that is dropped on the page is checked, and says what it
   await load(page, '#/members');
   await see(page, '#members');
   await drop(page, 'mail.cert', verdict);
-  await see(page, '#view', /mail\.cert.*Signatures are valid.*ProvesA verdictQuestionDoes 203\.0\.113\.7 belong to the botnet\?Answeryes/);
+  await see(page, '#view', /mail\.cert.*Valid, but do not act on it.*--allow-unpromised.*ProvesA verdictQuestionDoes 203\.0\.113\.7 belong to the botnet\?Answeryes/);
   await shot(page, 'received');
   await drop(page, 'forged.cert', verdict.replace(/^(belief .{80})(.)/m, (_, before, letter) => before + (letter === 'A' ? 'B' : 'A')));
   await see(page, '#view', /forged\.cert.*Verification failed/);

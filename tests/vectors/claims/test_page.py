@@ -55,7 +55,7 @@ def answer_to(file: bytes, roster: verifier.Roster) -> tuple[str, verifier.Claim
 def command_says(file: bytes) -> str:
     with tempfile.NamedTemporaryFile(buffering=0) as saved:
         saved.write(file)
-        command = [os.environ["CREDIMUS"], "verify", saved.name, "--genesis", EXAMPLES / "genesis.json"]
+        command = [os.environ["CREDIMUS"], "verify", saved.name, "--genesis", EXAMPLES / "genesis.json", "--valid-only"]
         status = subprocess.run(command, capture_output=True, check=False).returncode
     return ["valid", "invalid", "not checked"][status]
 

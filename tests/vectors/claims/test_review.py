@@ -189,7 +189,8 @@ class Review(unittest.TestCase):
             report, spot = fit(file, expect=status), spot_check(file, 150)
             self.assertEqual([findings(report)[-1], spot["jury"]["finding"]], ["unclear"] * 2)
             self.assertTrue(words in str(report["warnings"]) and words in str(spot["warnings"]))
-            self.assertNotIn("Every case", run("verify", file))
+            run("verify", file, expect=0 if words == "taken off" else 3)  # This group's rules have no count.
+            self.assertNotIn("Every case", run("verify", file, "--valid-only"))
             for demand in ["--whole"], ["--max-missing", "1000"]:
                 run("verify", file, *demand, "--format", "csv", "-o", "cut.csv", expect=3)
         self.assertFalse(Path("cut.csv").exists())

@@ -1,0 +1,60 @@
+/* The public call of the judge (verifier/judge.h). It is in this room because a gate may have to compute a spot check again. */
+#include "credimus/rely.h"
+
+#include <string.h>
+
+#include "arrays/group_table.h"
+#include "library/relied.h"
+
+struct rely_memory {
+    const struct credimus_reliance *reliance;
+    size_t lacking_bytes; /* what it would have taken, if the caller gave less */
+};
+
+static enum check_finding rely_repeat(void *context, const struct group_check *check, struct slice boxes,
+                                      uint64_t since_s) {
+    struct rely_memory *memory = context;
+    if (boxes.bytes == 0) return FINDING_NONE;
+    const size_t bytes = group_table_repeat_bytes(check, boxes);
+    if (memory->reliance->memory == NULL || memory->reliance->memory_size < bytes) {
+        memory->lacking_bytes = bytes;
+        return FINDING_NONE;
+    }
+    if (group_table_repeat(check, boxes, memory->reliance->memory) != STATUS_OK) return FINDING_NONE;
+    return group_table_finding_since(memory->reliance->memory, since_s).finding;
+}
+
+static int rely_misuse(struct credimus_judgement *judgement, const char *fault, size_t memory_size) {
+    judgement->code = status_name(STATUS_USAGE);
+    judgement->waiver = NULL;
+    judgement->memory_size = memory_size;
+    memcpy(judgement->fault, fault, strlen(fault) + 1);
+    return CREDIMUS_MISUSE;
+}
+
+/* A demand that only a later release knows must not be dropped. */
+static bool rely_is_known(const struct credimus_reliance *reliance) {
+    enum {
+        SIZE_MAX_BYTES = 4096,
+        WAIVERS =
+            CREDIMUS_VALID_ONLY | CREDIMUS_ALLOW_UNPROMISED | CREDIMUS_ALLOW_PARTIAL | CREDIMUS_ALLOW_BROKEN_BOUND
+    };
+    if (reliance == NULL || reliance->size < sizeof *reliance || reliance->size > SIZE_MAX_BYTES) return false;
+    for (size_t i = sizeof *reliance; i < reliance->size; i++)
+        if (((const uint8_t *)reliance)[i] != 0) return false;
+    return (reliance->waivers & ~(uint32_t)WAIVERS) == 0;
+}
+
+int credimus_rely(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
+                  const struct credimus_reliance *reliance, void *scratch, size_t scratch_size,
+                  struct credimus_judgement *judgement) {
+    struct rely_memory memory = {reliance, 0};
+    if (judgement == NULL || judgement->size < sizeof *judgement) return CREDIMUS_MISUSE;
+    if (!rely_is_known(reliance))
+        return rely_misuse(judgement, "the reliance has a wrong size, or a field or a waiver of a later release", 0);
+    if (reliance->now_us == 0) return rely_misuse(judgement, "the reliance lacks the time, in now_us", 0);
+    const int answer = library_rely(trust, slice_of(certificate, certificate_size), reliance, rely_repeat, &memory,
+                                    scratch, scratch_size, judgement);
+    if (memory.lacking_bytes == 0) return answer;
+    return rely_misuse(judgement, "it takes more memory to compute the spot check again", memory.lacking_bytes);
+}
