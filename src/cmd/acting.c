@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/cleartext.h"
 #include "cmd/confined/confined.h"
 #include "cmd/lists/this_host.h"
 #include "cmd/options.h"
@@ -46,6 +47,7 @@ static int acting_run(const struct invocation *invocation, const char *directory
     as_host.arguments[0] = host->url;
     as_host.token = host->token;
     as_host.ca = host->ca;
+    cleartext_allow(host->url);
     owner_act_as_root();
     return command->run(&as_host);
 }

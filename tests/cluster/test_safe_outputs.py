@@ -3,8 +3,10 @@
 import csv
 import os
 import pathlib
+import random
 import stat
 
+from checked_jury import CheckedJury
 from cluster import Cluster
 
 
@@ -25,6 +27,10 @@ def outputs_leave_inputs_alone(cluster: Cluster, folder: pathlib.Path) -> None:
     for name in (files[1], folder / "link.csv", folder / "." / "b.csv"):
         assert "among the files to read" in cluster.run("combine", *files, "-o", name, expect=2)
     assert files[1].read_text() == files[0].read_text()
+    for number in range(20):
+        (folder / f"case-{number}.gif").write_bytes(b"GIF89a" + bytes(32))
+    for _ in range(2):
+        cluster.run("spot-check", *files, "--draw", "5", "--show", folder, "-o", folder / "sample.csv")
     home = pathlib.Path(cluster.members[0].directory)
     for name in ("key", "token", "config.json", "genesis.json"):
         before = (home / name).read_bytes()
@@ -66,6 +72,23 @@ def marked_outputs_are_private(cluster: Cluster, folder: pathlib.Path) -> None:
         assert {row["marking"] for row in csv.DictReader(table.read_text().splitlines())} == {marking}
 
 
+def a_marked_jury_s_files_are_private(cluster: Cluster, folder: pathlib.Path) -> None:
+    jury = CheckedJury(cluster, "judges", "--tlp", "red")
+    jury.judge(random.Random(1), 200, [2, 2, 2, 2])
+    home, trust = jury.checker.directory, ("--genesis", cluster.genesis)
+    table, rows, drawn, sheet = (folder / name for name in ("table.cert", "rows.csv", "drawn.csv", "sheet.csv"))
+    cluster.run("certificate", home, "--topic", "judges", "--after", "1d", "-o", table)
+    assert mode(table) == 0o600
+    table.chmod(0o644)
+    cluster.run("verify", table, *trust, "--topic", "judges", "--format", "csv", "-o", rows)
+    cluster.run("spot-check", home, "--topic", "judges", "--draw", "100", "-o", sheet)
+    ballots = folder / "ballots.cert"
+    cluster.run("certificate", home, "--topic", "judges", "--after", "1d", "--ballots", "-o", ballots)
+    ballots.chmod(0o644)
+    cluster.run("spot-check", ballots, *trust, "--draw", "100", "-o", drawn)
+    assert [mode(file) for file in (rows, sheet, drawn)] == [0o600] * 3
+
+
 def main() -> None:
     os.umask(0o022)
     with Cluster(4) as cluster:
@@ -73,6 +96,7 @@ def main() -> None:
         outputs_leave_inputs_alone(cluster, folder)
         outputs_are_as_narrow_as_inputs(cluster, folder)
         marked_outputs_are_private(cluster, folder)
+        a_marked_jury_s_files_are_private(cluster, folder)
 
 
 main()

@@ -92,9 +92,13 @@ bool named_files_are_same(const char *a, const char *b) {
            named_is_same_node(dirname(first), dirname(second), S_IFDIR);
 }
 
-/* A folder among the inputs stands for the files that it holds. */
-static bool named_is_inside(const char *path, const char *folder) {
+/* A folder among the inputs stands for the files that it holds. Of that of --show, only images are read. */
+static bool named_is_inside(const char *path, const struct named_file *input) {
+    const char *folder = input->path, *dot = strrchr(path, '.');
     char copy[PATH_MAX];
+    if (input->option != NULL && strcmp(input->option, "show") == 0 && dot != NULL &&
+        scan_is(slice_of_text(dot + 1), "csv html json"))
+        return false;
     (void)snprintf(copy, sizeof copy, "%s", path);
     return OWNER_CALL(path, access(path, F_OK)) == 0 && named_is_same_node(dirname(copy), folder, S_IFDIR);
 }
@@ -134,7 +138,7 @@ static int named_check(const struct invocation *invocation, const struct named_f
          other++) {
         if (other == output || (renewed != NULL && other->option != NULL && strcmp(other->option, renewed) == 0))
             continue;
-        if (named_files_are_same(output->path, other->path) || named_is_inside(output->path, other->path))
+        if (named_files_are_same(output->path, other->path) || named_is_inside(output->path, other))
             return named_refuse(invocation, output,
                                 other->use == USE_WRITTEN ? "would be written twice" : "is among the files to read");
     }

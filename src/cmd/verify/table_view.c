@@ -300,7 +300,7 @@ int table_view_write(const struct invocation *invocation, const struct verify_re
     if (path != NULL) {
         CHECK(code == COMMAND_DONE);
         MUST(fclose(out));
-        output_mark(result->topic.terms.marking, false);
+        output_mark(result->table.jury.marking, false);
         code = output_write(invocation, path, slice_of(text, bytes));
         free(text);
     }

@@ -86,7 +86,7 @@ enum status verify_jury(const struct certificate *certificate, struct slice name
     const struct hash key = topic_key_of_text(topic.name);
     TRY(trie_check_presence(topics, &key, tries.topic, &tries.topic_path));
     *ret_jury = (struct verified_jury){topic.caseload, topic.terms.jury.is_early, topic_has_checkers(&topic.terms),
-                                       topic.checks};
+                                       topic.checks, topic.terms.marking};
     return STATUS_OK;
 }
 

@@ -11,6 +11,7 @@ struct verified_jury {
     struct caseload caseload;
     bool is_early, has_checkers;
     struct check_history checks;
+    enum marking marking;
 };
 
 struct verified_table {

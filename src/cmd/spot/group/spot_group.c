@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "cmd/confined/confined.h"
 #include "conformal/lottery.h"
 #include "import/jury/known.h"
 #include "publish/check_json.h"
@@ -116,6 +117,7 @@ enum status spot_group_take_certificate(struct spot_group *group, const struct i
     const char *const *values = group->session->run.invocation->values;
     struct certified_check *certified;
     TRY(certified_load_check(&group->session->run.importer, input, values[SPOT_GENESIS], &certified));
+    confined_mark(certified->marking, false);
     const struct group_table *table = certified->table;
     const struct jury_link *link = &certified->record.link;
     json_decref(group->json);

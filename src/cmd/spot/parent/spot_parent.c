@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cmd/client/markings.h"
 #include "cmd/confined/broker.h"
 #include "cmd/confined/forwarded.h"
 #include "cmd/import/layout_options.h"
@@ -209,6 +210,13 @@ static int spot_parent_listen(struct spot_parent *parent) {
 }
 
 /* A child that was taken over can write only to the named jury's check, and only the steps that the user has asked for. */
+static int spot_parent_note_marking(struct spot_parent *parent) {
+    const char *topic = option_text(parent->broker.job.invocation, SPOT_TOPIC, "");
+    const int code = broker_connect(&parent->broker, false);
+    if (code == COMMAND_DONE) markings_note_topic(parent->broker.client, slice_of_text(topic));
+    return code;
+}
+
 static void spot_parent_begin_broker(const struct invocation *invocation, struct spot_parent *parent) {
     const bool draws = option_given(invocation, SPOT_DRAW);
     const struct {
@@ -254,6 +262,7 @@ int spot_parent_run(const struct invocation *invocation, int (*work)(const struc
     confined_add(job, spot_old_file(invocation->values[SPOT_SAVE_LAYOUT]));
     confined_add_layouts(job);
     int code = confined_is_child() ? COMMAND_DONE : spot_check_options(invocation, &parent.paths);
+    if (code == COMMAND_DONE && has_member && !confined_is_child()) code = spot_parent_note_marking(&parent);
     if (code == COMMAND_DONE && !confined_is_child() && option_given(invocation, SPOT_WEB) &&
         !layout_options_is_dry(invocation))
         code = spot_parent_listen(&parent);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "cmd/client/evidence.h"
+#include "cmd/confined/confined.h"
 #include "cmd/import/layout_options.h"
 #include "import/jury/checked.h"
 #include "import/jury/known.h"
@@ -36,6 +37,7 @@ static enum status spot_load_certified(struct spot_votes *votes, struct input *f
                                         option_text(invocation, SPOT_GENESIS, NULL), &votes->minutes);
     input_free(first);
     TRY(status);
+    confined_mark(votes->minutes.marking, false);
     if (lineup->judges_count == 0)
         return importer_fail(&votes->session->run.importer, STATUS_MISSING,
                              "there are no ballots here; save the table with `credimus certificate --ballots`");

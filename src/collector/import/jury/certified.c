@@ -81,6 +81,7 @@ static void certified_take_state(struct certified_work *work, struct minutes *mi
     for (uint32_t m = 0; m < result->roster.members; m++)
         if (member_set_has(&result->guilty, m))
             MUST(json_object_set_new(minutes->guilty, result->roster.names[m], json_true()));
+    if (table->jury.marking > minutes->marking) minutes->marking = table->jury.marking;
     minutes->is_countable |=
         result->roster.rules >= RULES_DOCKETS || roll_seal_of(&result->belief, &seal) == STATUS_OK;
     if (table->is_counted && table->pending == 0 && (rest->sealed == 0 || sealed < rest->sealed))
@@ -185,6 +186,7 @@ static enum status certified_repeat(struct certified_work *work, struct slice fi
                           "there are no ballots here; save the spot check with `credimus certificate --ballots`");
     MUST(group_check_read(work->result.check.record, &check->record));
     check->history = work->result.table.jury.checks;
+    check->marking = work->result.table.jury.marking;
     check->table = malloc(group_table_repeat_bytes(&check->record, boxes));
     CHECK(check->table != NULL);
     if (group_table_repeat(&check->record, boxes, check->table) == STATUS_OK) return STATUS_OK;

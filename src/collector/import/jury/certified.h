@@ -16,6 +16,7 @@ enum status certified_load(struct importer *importer, const struct minutes_files
 struct certified_check {
     struct group_check record;
     struct check_history history;
+    enum marking marking;
     struct group_table *table;
 };
 

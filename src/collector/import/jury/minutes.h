@@ -22,6 +22,7 @@ struct minutes {
     uint64_t unsettled; /* cases whose late ballots they may lack */
     bool is_countable;  /* their rules count those */
     bool is_by_class;
+    enum marking marking;
 };
 /* Leaves the predictions. */
 void minutes_free(struct minutes *minutes);
