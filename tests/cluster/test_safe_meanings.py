@@ -52,7 +52,7 @@ def writing_takes_a_whole_title(cluster: Cluster) -> None:
 
 def a_bare_number_needs_a_known_order(cluster: Cluster) -> None:
     fan = ask(cluster, 3, "Is the fan worn?", "--hypotheses", "sound,worn")
-    for bare in (("--llr", "7"), ("--probability", "0.999"), ("--loglik", "7,0")):
+    for bare in (("--llr", "7"), ("--probability", "0.999")):
         assert '"sound" first' in tell(cluster, 0, "Is the fan worn?", *bare, expect=1)
     for wrong in ("worn=7", "worn=7,fine=0", "worn=7,sound=0,fine=0"):
         assert "each of the question's hypotheses" in tell(cluster, 0, fan, "--loglik", wrong, expect=1)

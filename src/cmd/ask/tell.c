@@ -128,8 +128,8 @@ static int tell_settle_order(const struct invocation *invocation, struct client 
     const char *id = reply_text(tell, "question", NULL), *given = invocation->arguments[1];
     char path[64];
     struct reply reply;
-    if (id == NULL || option_given(invocation, OPTION_VALUE) ||
-        (!tell_is_by_name(invocation) && strncasecmp(id, given, strlen(given)) == 0))
+    const bool is_bare = option_given(invocation, OPTION_LLR) || option_given(invocation, OPTION_PROBABILITY);
+    if (id == NULL || !(tell_is_by_name(invocation) || (is_bare && strncasecmp(id, given, strlen(given)) != 0)))
         return COMMAND_DONE;
     (void)snprintf(path, sizeof path, "/v1/questions/%s?read=local", id);
     int code = client_get(client, path, &reply);
