@@ -41,5 +41,10 @@ class Defaults(unittest.TestCase):
                         call()
                     self.assertEqual((caught.exception.code, caught.exception.waiver), (row["code"], waiver))
 
+    def test_a_demanded_bound_names_the_lack_of_a_verdict(self) -> None:
+        row = next(row for row in VECTORS["rows"] if row["about"] == "an undecided question")
+        files = row["file"].encode(), VECTORS["genesis"].encode()
+        self.assertRaisesRegex(UnexpectedVerdict, "no verdict", verify, *files, one_in=99)
+
 
 unittest.main(argv=["defaults"])
