@@ -278,6 +278,30 @@ static int sim_option_number(const struct invocation *invocation, uint32_t optio
     return code != COMMAND_DONE ? code : option_number(invocation, option, low, high, otherwise, ret_number);
 }
 
+static int sim_read_switches(const struct invocation *invocation, uint64_t rules, uint64_t changes,
+                             struct sim_config *c) {
+    c->is_crowded = option_given(invocation, OPTION_CROWD);
+    c->has_checks = option_given(invocation, OPTION_CHECKS);
+    c->has_record = option_given(invocation, OPTION_RECORD);
+    c->has_topics = c->is_crowded || c->has_checks || c->has_record || option_given(invocation, OPTION_TOPICS);
+    c->is_external = option_given(invocation, OPTION_EXTERNAL);
+    c->prunes = option_given(invocation, OPTION_PRUNE);
+    c->upgrades = option_given(invocation, OPTION_UPGRADE);
+    if (c->upgrades && (changes == 0 || rules == RULES_NEWEST))
+        return command_misuse(invocation, "--upgrade needs --changes and older --rules");
+    if (c->has_checks && rules < RULES_SPOT_CHECKS && !c->upgrades)
+        return command_misuse(invocation, "with older --rules, --checks needs --upgrade");
+    if (c->has_record && rules < RULES_TRACKS && !c->upgrades)
+        return command_misuse(invocation, "with older --rules, --record needs --upgrade");
+    c->has_outages = option_given(invocation, OPTION_OUTAGES);
+    if (c->has_outages && (changes == 0 || (rules < RULES_OUTAGES && !c->upgrades)))
+        return command_misuse(invocation, "--outages needs --changes, and with older --rules also --upgrade");
+    c->grows = option_given(invocation, OPTION_GROW);
+    if (c->grows && (changes == 0 || (rules < RULES_GROWTH && !c->upgrades)))
+        return command_misuse(invocation, "--grow needs --changes, and with older --rules also --upgrade");
+    return COMMAND_DONE;
+}
+
 static int read_config(const struct invocation *invocation, struct sim_config *ret_config, uint64_t *ret_runs) {
     static const char *const networks[] = {"lan", "wan", NULL};
     const char *network = "lan";
@@ -303,25 +327,8 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     if (code != COMMAND_DONE) return code;
     if (members + vacant > MEMBERS_MAX)
         return command_misuse(invocation, "members and vacant places together can't exceed %d", MEMBERS_MAX);
-    c->is_crowded = option_given(invocation, OPTION_CROWD);
-    c->has_checks = option_given(invocation, OPTION_CHECKS);
-    c->has_record = option_given(invocation, OPTION_RECORD);
-    c->has_topics = c->is_crowded || c->has_checks || c->has_record || option_given(invocation, OPTION_TOPICS);
-    c->is_external = option_given(invocation, OPTION_EXTERNAL);
-    c->prunes = option_given(invocation, OPTION_PRUNE);
-    c->upgrades = option_given(invocation, OPTION_UPGRADE);
-    if (c->upgrades && (changes == 0 || rules == RULES_NEWEST))
-        return command_misuse(invocation, "--upgrade needs --changes and older --rules");
-    if (c->has_checks && rules < RULES_SPOT_CHECKS && !c->upgrades)
-        return command_misuse(invocation, "with older --rules, --checks needs --upgrade");
-    if (c->has_record && rules < RULES_TRACKS && !c->upgrades)
-        return command_misuse(invocation, "with older --rules, --record needs --upgrade");
-    c->has_outages = option_given(invocation, OPTION_OUTAGES);
-    if (c->has_outages && (changes == 0 || (rules < RULES_OUTAGES && !c->upgrades)))
-        return command_misuse(invocation, "--outages needs --changes, and with older --rules also --upgrade");
-    c->grows = option_given(invocation, OPTION_GROW);
-    if (c->grows && (changes == 0 || (rules < RULES_GROWTH && !c->upgrades)))
-        return command_misuse(invocation, "--grow needs --changes, and with older --rules also --upgrade");
+    code = sim_read_switches(invocation, rules, changes, c);
+    if (code != COMMAND_DONE) return code;
     if (members < genesis_members_min((uint32_t)rules, c->is_external ? ENGINE_COMETBFT : ENGINE_NATIVE))
         return command_misuse(invocation, "fewer than %d members take rules %d and the native engine", MEMBERS_MIN,
                               RULES_SMALL_GROUPS);

@@ -48,7 +48,8 @@ static void question_draw_publish(struct replica *r, const struct record_topic *
         if (i == 0) MUST(replica_draw_secret(r, &secret));
         const bool is_taken = question_draw_takes(&secret, &one.id, topic->terms.track.check_one_in);
         item_put(&writer,
-                 &(struct item){.kind = ITEM_TRUTH, .truth = {one.id, is_taken ? TRUTH_DRAWN : TRUTH_PASSED_OVER}});
+                 &(struct item){.kind = ITEM_TRUTH,
+                                .truth = {.question = one.id, .value = is_taken ? TRUTH_DRAWN : TRUTH_PASSED_OVER}});
         CHECK(writer_status(&writer) == STATUS_OK);
         const enum status status = replica_submit(r, r->now, writer_slice(&writer), slice_of(NULL, 0), &seq, &index);
         if (status != STATUS_OK && status != STATUS_DUPLICATE) break;

@@ -159,7 +159,8 @@ static void sensors_answer(struct sensors_game *game) {
             game->known[question->truth]++;
             game->known_wrong[question->truth] += is_wrong;
             (void)group_say(game->group, 0,
-                            &(struct item){.kind = ITEM_TRUTH, .truth = {question->id, (int32_t)question->truth}});
+                            &(struct item){.kind = ITEM_TRUTH,
+                                           .truth = {.question = question->id, .value = (int32_t)question->truth}});
         }
     }
     if (waiting > game->figures.waiting_most) game->figures.waiting_most = waiting;
