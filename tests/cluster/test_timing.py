@@ -34,14 +34,15 @@ class Reader:
     def __init__(self, cluster: Cluster) -> None:
         self.cluster, self.count = cluster, 0
 
-    def expects(self, **statuses: str) -> None:
+    def expects(self, *waivers: str, **statuses: str) -> None:
         member, end = self.cluster.members[0], self.count + len(statuses)
         file, genesis = (os.path.join(member.directory, name) for name in ("table.cert", "genesis.json"))
         self.cluster.settle()
         self.cluster.wait_until(lambda: member.get("/v1/topics/t/cases")["sealed"] >= end, "the cases are sealed")
         after = ("--topic", "t", "--after", str(self.count))
         self.cluster.run("certificate", member.directory, *after, "-o", file)
-        table = self.cluster.run("verify", file, "--genesis", genesis, *after, "--one-in", "20", "--format", "csv")
+        demands = (*after, "--one-in", "20", *waivers)
+        table = self.cluster.run("verify", file, "--genesis", genesis, *demands, "--format", "csv")
         assert dict(line.split(",")[:2] for line in table.splitlines()[1:]) == statuses, table
         self.count = end
 
@@ -53,7 +54,8 @@ def open_cases_come_through_the_move(cluster: Cluster, reader: Reader) -> None:
     assert "needs rules 10" in refusal(cluster, "t", "--early")
     for member in cluster.members[:3]:
         cluster.run("member", "propose", member.directory, "rules", "10")
-    reader.expects()
+    cluster.wait_until(lambda: all(member.status()["rules"] == 10 for member in cluster.members), "the move")
+    reader.expects("--allow-partial")  # the count begins with the move, so it covers no table that ends before
     cast(cluster.members[3], ["three"])
     reader.expects(three="decided")
 
