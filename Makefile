@@ -82,7 +82,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all quick check check-all check-rest optimised release-check servers third-party upgrades analyzer asan-cluster detectors jails power interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo docs seeds bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab arm64 format deb wheel wheel-test apt-repository container-test deploy-test install clean help
+.PHONY: all quick check check-all check-rest optimised release-check servers third-party upgrades analyzer asan-cluster detectors jails power interop blocklists networks public-lists starter-set browser cometbft conformance cluster-long follow-long soak demo docs seeds bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs lab arm64 format deb wheel wheel-test apt-repository container-test deploy-test install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -297,10 +297,6 @@ sim: ## sweep SEEDS seeds of the simulator, and ten new ones, over groups of 1 t
 seeds: ## run the seeded unit tests with SEEDS seeds in a row, from SEED or a new one (three minutes of a core for each; TESTS="reader*" chooses)
 	$(BUILD_TESTS)
 	@scripts/sweep-seeds $(BUILD) $(SEEDS) "$(or $(SEED),$$(date +%s))" $(if $(TESTS),"$(TESTS)")
-
-# The released spellings of the next target and its options.
-canaries: planted-bugs
-PLANTED ?= $(CANARIES)
 
 planted-bugs: ## plant known bugs, one at a time; the simulator has to find each (half a minute with the build)
 	$(ENSURE) check

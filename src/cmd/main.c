@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "cmd/acting.h"
@@ -14,7 +15,7 @@
 #include "cmd/typo.h"
 #include "enforce/firewall_child.h"
 #include "health/troubles.h"
-#include "home/config.h"
+#include "text/removed.h"
 
 /* How many arguments make up the command's name: 1 or 2, or 0 if they don't match. */
 static int words_matched(const struct command *command, int count, char **arguments) {
@@ -107,8 +108,11 @@ static int main_run_command(const struct command *command, int words, int count,
         main_print_help(command);
         return COMMAND_DONE;
     }
-    if (config_compat() == CONFIG_COMPAT_UNKNOWN)
-        return command_misuse(&invocation, COMPAT_VARIABLE " can only be " COMPAT_FIRST);
+    for (const struct removed *row = removed_table; row->name != NULL; row++) {
+        const char *value = row->kind == REMOVED_VARIABLE ? getenv(row->name) : NULL;
+        if (value != NULL && *value != '\0')
+            return command_misuse(&invocation, "%s has been removed; %s", row->name, row->instead);
+    }
     invocation.line = arguments;
     return command_run(&invocation);
 }

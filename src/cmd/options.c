@@ -18,6 +18,7 @@
 #include "cmd/typo.h"
 #include "home/directory.h"
 #include "home/owner.h"
+#include "text/removed.h"
 
 enum {
     VALUE_HELP = COMMAND_OPTIONS_MAX,
@@ -164,7 +165,7 @@ static enum status options_take_option(struct invocation *invocation, int index,
 /* getopt_long returns '?' for a typo, an ambiguous abbreviation and a flag with a value alike. */
 static void options_explain_unknown(const struct command *command, const char *word,
                                     char ret_error[OPTIONS_ERROR_BYTES]) {
-    char name[64];
+    char name[64], whole[128];
     const char *bare = word + strspn(word, "-");
     struct typo typo = {.typed = name};
     uint32_t completions = 0;
@@ -173,7 +174,11 @@ static void options_explain_unknown(const struct command *command, const char *w
         typo_offer(&typo, options_at(command, i)->name);
         completions += strncmp(options_at(command, i)->name, name, strlen(name)) == 0;
     }
-    if (typo.nearest != NULL && typo.edits == 0)
+    (void)snprintf(whole, sizeof whole, "%s --%s", command->name, name);
+    const char *instead = removed_instead(REMOVED_OPTION, slice_of_text(whole));
+    if (instead != NULL)
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--%s has been removed; %s", name, instead);
+    else if (typo.nearest != NULL && typo.edits == 0)
         (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--%s takes no value", name);
     else if (completions > 1)
         (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--%s is ambiguous; spell it out", name);

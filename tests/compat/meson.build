@@ -5,8 +5,6 @@ foreach version : ['1194b5d', 'f57490f', 'c648508']
 endforeach
 compat_tests = {
   '930d401': files('test_stored_rules_4.py', '930d401.tar.xz'),
-  'examples 1194b5d': [files('test_examples.py', 'examples-1194b5d.tar.xz'), '0.1'],
-  'examples 930d401': files('test_examples.py', 'examples-930d401.tar.xz'),
   'first pools': files('test_first_pools.py'),
 }
 foreach name, arguments : compat_tests

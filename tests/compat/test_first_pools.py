@@ -1,16 +1,13 @@
-"""Pools of the first release, before and after a group has moved to newer rules."""
+"""Pools of the first release, which keep their arithmetic after a move but can no longer be asked."""
 
 import os
 
 import stored  # noqa: F401 (it finds the cluster's modules)
-from cluster import Cluster, Member
+from cluster import Cluster, Refused
 from roster import in_epoch, settled
 
 
 class Group(Cluster):
-    def environment(self, member: Member) -> dict[str, str]:
-        return os.environ | {"CREDIMUS_COMPAT": "0.1" if member.number == 1 else ""}
-
     def ask(self, title: str, *options: str, compat: str = "", expect: int = 0) -> str:
         os.environ["CREDIMUS_COMPAT"] = compat
         try:
@@ -27,7 +24,7 @@ class Group(Cluster):
         said = [self.run("member", "propose", member.directory, "rules", str(rules)) for member in self.members[:3]]
         assert all("verifies" in words and f"  {rules}: " in words for words in said), said
         in_epoch(self, self.members, epoch)
-        self.members[0].ask(title=f"Under rules {rules}?", hypotheses=["yes", "no"], mode="panel")
+        self.members[0].ask(title=f"Under rules {rules}?", hypotheses=["yes", "no"], mode="pool")
 
     def belief(self, question: str) -> dict:
         """After the same reports, on which the two arithmetics differ."""
@@ -40,31 +37,18 @@ class Group(Cluster):
 
 def main() -> None:
     with Group(4, rules=1) as group:
-        assert "can only be 0.1" in group.ask("Is it so?", compat="0.2", expect=2)
-        old = group.ask("Is it so?")
-        odds = group.belief(old)["log_odds_quanta"]
-        assert group.ask("Is it so?", compat="0.1") == old
-        group.move(4, 1)
-        assert group.ask("Is it so?") == old
-        assert "move to rules 5" in group.ask("Is it new?", compat="0.1", expect=1)
-        group.move(5, 2)
-        assert group.ask("Is it so?") == group.ask("Is it so?", compat="0.1") == old
+        assert "CREDIMUS_COMPAT has been removed; unset it" in group.ask("Is it so?", compat="0.1", expect=2)
+        try:
+            group.members[0].ask(title="Is it?", hypotheses=["yes", "no"], mode="pool", compat="0.1")
+            raise AssertionError("the field compat is ignored")
+        except Refused as refused:
+            assert "compat: the field has been removed; leave it out" in str(refused), refused
 
-        capped, by_command = group.ask("Is it new?", "--cap", "2"), group.ask("Is it new?", compat="0.1")
-        assert len({capped, by_command, group.ask("Is it new?")}) == 3
-        by_member = group.members[1].ask(title="Is it?", hypotheses=["yes", "no"], mode="pool", decide_at=50)
-        for question in (by_command, by_member):
-            belief = group.belief(question)
-            assert belief["log_odds_quanta"] == odds and belief["terms"]["compat"] == "0.1", belief
-        belief = group.belief(capped)
-        assert belief["log_odds_quanta"] != odds and "compat" not in belief["terms"], belief
-        assert "compat" not in group.members[0].show(group.ask("Standing?", "--standing", compat="0.1"))["terms"]
-
-        certificate = os.path.join(group.directory, "first.cert")
-        group.run("certificate", group.members[0].directory, by_command, "-o", certificate)
-        assert "arithmetic of release 0.1" in group.run(
-            "verify", certificate, "--genesis", group.genesis, "--valid-only"
-        )
+        before, after = group.ask("Is it so?"), group.ask("Is it still so?")
+        odds = group.belief(before)["log_odds_quanta"]
+        group.move(5, 1)
+        assert group.belief(after)["log_odds_quanta"] == odds
+        assert group.belief(group.ask("Is it new?", "--cap", "2"))["log_odds_quanta"] != odds
 
 
 main()

@@ -136,8 +136,6 @@ static json_t *question_of(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_WAIT_FOR_ALL))
         MUST(json_object_set_new(question, "wait_for_all", json_true()));
     set_decimals(invocation, question);
-    if (config_compat() == CONFIG_COMPAT_FIRST && strcmp(ask_mode_of(invocation), "pool") == 0)
-        evidence_set_text(question, "compat", COMPAT_FIRST);
     json_t *hypotheses = evidence_list(option_text(invocation, OPTION_HYPOTHESES, NULL), ',');
     json_t *prior = evidence_list(option_text(invocation, OPTION_PRIOR, NULL), ',');
     if (hypotheses != NULL) MUST(json_object_set_new(question, "hypotheses", hypotheses));

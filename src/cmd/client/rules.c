@@ -64,8 +64,7 @@ void rules_print(const json_t *group, const json_t *members) {
 
 /* Only what changes an answer or a script; docs/trust/protocol.md has all. */
 static const char *const rules_changes[RULES_NEWEST + 1] = {
-    [2] = ("new pools add up capped evidence and have other defaults (see " COMPAT_VARIABLE
-           "); new families are calibrated differently"),
+    [2] = "new pools add up capped evidence and have other defaults; new families are calibrated differently",
     [3] = "standing questions, numbers and subjects can be asked; receipts name another COSE algorithm",
     [4] = "the log's leaves for batches omit the signature, so one member can no longer split the log",
     [5] =

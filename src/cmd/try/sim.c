@@ -53,7 +53,6 @@ enum {
     OPTION_SCRIPT,
 #ifdef CREDIMUS_PLANTED_BUGS
     OPTION_PLANT,
-    OPTION_CANARY,
 #endif
 };
 enum { MEMBERS_DEFAULT = 4, SEED_DEFAULT = 1, SECONDS_DEFAULT = 60, LOSS_DEFAULT = 20, EVERY_DEFAULT_MS = 1000 };
@@ -107,7 +106,6 @@ static const struct option_spec options[] = {
     {"script", "FILE", "run a scenario instead (tests/scenario has some)", 0},
 #ifdef CREDIMUS_PLANTED_BUGS
     {"plant", "NAME", "plant this bug (src/common/base/planted_bug.h)", 0},
-    {"canary", "NAME", "another name for --plant", 0},
 #endif
     {0},
 };
@@ -434,7 +432,7 @@ static int sim_run_command(const struct invocation *invocation) {
     struct sim_config config = {0};
     uint64_t seeds, runs;
 #ifdef CREDIMUS_PLANTED_BUGS
-    const char *bug = option_text(invocation, OPTION_PLANT, option_text(invocation, OPTION_CANARY, NULL));
+    const char *bug = option_text(invocation, OPTION_PLANT, NULL);
     if (bug != NULL && !planted_bug_select(bug)) return command_misuse(invocation, "unknown bug \"%s\"", bug);
 #endif
     if (option_given(invocation, OPTION_SCRIPT)) return run_script(invocation->values[OPTION_SCRIPT]);

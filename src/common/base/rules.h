@@ -9,8 +9,8 @@
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
  * - Rules 5 to 13: the features named below.
  *
- * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
- * after it, until no group uses it. */
+ * Any change to what members compute needs a new or still unreleased number. Older behaviour stays for ever, in functions named
+ * after it, since a member executes its stored blocks again. */
 #ifndef BASE_RULES_H
 #define BASE_RULES_H
 
@@ -18,6 +18,10 @@
 #include <stdint.h>
 
 enum { RULES_FIRST = 1, RULES_NEWEST = 13 };
+
+/* The oldest release that runs beside this one, and the newest rules that it knows. */
+#define OLDEST_PEER_RELEASE "0.9.0"
+enum { OLDEST_PEER_RULES = 12 };
 
 /* The first rules with each feature. */
 enum {
@@ -83,10 +87,6 @@ enum {
 
     RULES_TRACKS = 13, /* a topic of questions earns its verdicts from the answers of a checker */
 };
-
-/* The release with only the first rules, as the field `compat` and this variable of the environment name it. */
-#define COMPAT_FIRST    "0.1"
-#define COMPAT_VARIABLE "CREDIMUS_COMPAT"
 
 /* Whether this release supports them. */
 static inline bool rules_known(uint32_t rules) { return rules >= RULES_FIRST && rules <= RULES_NEWEST; }

@@ -27,8 +27,7 @@ enum { CHILD_TICK_MS = 250, CHILD_FIRST_PAUSE_US = 50, CHILD_NOT_STARTED = 127 }
 /* Any other variable may hold a secret. */
 static const char *const child_variables[] = {
     /* This program. */
-    "CREDIMUS_MEMBER=*", "CREDIMUS_ROOT=*", "CREDIMUS_COMPAT=*", "CREDIMUS_BOOT_ID=*", "CREDIMUS_ALLOW_HTTP=*",
-    "NO_COLOR=*", "TERM=*",
+    "CREDIMUS_MEMBER=*", "CREDIMUS_ROOT=*", "CREDIMUS_BOOT_ID=*", "CREDIMUS_ALLOW_HTTP=*", "NO_COLOR=*", "TERM=*",
     /* The C library and its loader. */
     "TZ=*", "TZDIR=*", "LANG=*", "LC_*", "LD_*", "GLIBC_TUNABLES=*", "RES_OPTIONS=*", "LOCALDOMAIN=*",
     /* Downloads. */

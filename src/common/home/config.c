@@ -804,9 +804,3 @@ bool config_is_unguarded(void) {
     const char *guard = getenv(TWIN_GUARD_VARIABLE);
     return guard != NULL && strcmp(guard, "off") == 0;
 }
-
-enum config_compat config_compat(void) {
-    const char *release = getenv(COMPAT_VARIABLE);
-    if (release == NULL || release[0] == '\0') return CONFIG_COMPAT_NONE;
-    return strcmp(release, COMPAT_FIRST) == 0 ? CONFIG_COMPAT_FIRST : CONFIG_COMPAT_UNKNOWN;
-}

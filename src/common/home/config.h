@@ -237,9 +237,6 @@ json_t *config_topics_json(const struct token_topics *topics);
 /* directory/name. STATUS_TOO_LARGE when it is longer than `path_bytes`. */
 enum status config_path(const char *directory, const char *name, char *ret_path, size_t path_bytes) MUST_USE;
 
-/* What COMPAT_VARIABLE says. Empty counts as unset. */
-enum config_compat { CONFIG_COMPAT_NONE, CONFIG_COMPAT_FIRST, CONFIG_COMPAT_UNKNOWN };
-enum config_compat config_compat(void);
 /* Whether the environment tells a member to sign on beside another process with its key, as the demo's liar does. */
 #define TWIN_GUARD_VARIABLE "CREDIMUS_TWIN_GUARD"
 bool config_is_unguarded(void);

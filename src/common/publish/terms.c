@@ -61,7 +61,7 @@ void terms_render(struct text *text, const struct terms *terms, uint32_t hypothe
     if (terms->one_in > 0)
         text_format(text, ", \"one_in\": %" PRIu32 ", \"by_class\": %s", terms->one_in,
                     terms->is_by_class ? "true" : "false");
-    if (terms->is_first_pool) text_put_text(text, ", \"compat\": \"" COMPAT_FIRST "\"");
+    if (terms->is_first_pool) text_put_text(text, ", \"compat\": \"0.1\"");
     text_put_text(text, "}");
 }
 

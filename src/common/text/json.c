@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "codec/utf8.h"
+#include "text/removed.h"
 
 enum { FIELDS_MAX = 64 };
 
@@ -239,14 +240,21 @@ static enum status json_refuse_value(const struct json_field *field, enum status
     return refusal_say(ret_refusal, status, "%s: %s; %s", field->name, status_text(status), field->hint);
 }
 
+static enum status json_refuse_field(struct slice name, struct refusal *ret_refusal) {
+    const char *instead = removed_instead(REMOVED_FIELD, name);
+    if (instead == NULL)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%.*s: there is no such field", REFUSAL_QUOTE(name));
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%.*s: the field has been removed; %s", REFUSAL_QUOTE(name),
+                       instead);
+}
+
 static enum status json_take_field(struct json *json, const struct json_field *fields, size_t count, void *form,
                                    uint64_t *present, struct refusal *ret_refusal) {
     struct slice name = {NULL, 0};
     if (json_take_string(json, &name) != STATUS_OK || json_take_mark(json, ':') != STATUS_OK)
         return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "not JSON: expected a field name and a colon");
     size_t found = find_field(fields, count, name);
-    if (found == count)
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%.*s: there is no such field", REFUSAL_QUOTE(name));
+    if (found == count) return json_refuse_field(name, ret_refusal);
     if (*present >> found & 1)
         return refusal_say(ret_refusal, STATUS_DUPLICATE, "%s: the field appears twice", fields[found].name);
     *present |= UINT64_C(1) << found;

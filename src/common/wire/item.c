@@ -84,7 +84,8 @@ static enum status item_purpose_valid(const struct item_ask *ask) {
     return has_labels || ask->family.bytes == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-bool item_ask_may_be_first_pool(const struct item_ask *ask) {
+/* Whether it asks for nothing that pools lacked under rules 1. */
+static bool item_ask_may_be_first_pool(const struct item_ask *ask) {
     return ask->mode == MODE_POOL && about_is_plain(&ask->about) && ask->min_support == 0 && !ask->waits_for_all;
 }
 

@@ -100,9 +100,6 @@ struct item_ask {
     uint32_t round; /* counts earlier, ended questions like this on the subject */
 };
 
-/* Whether it asks for nothing that pools lacked under rules 1. */
-bool item_ask_may_be_first_pool(const struct item_ask *ask);
-
 /* Names the subject that an item's question id stands for. A tell with it needs no ask before it. */
 struct item_subject {
     struct slice topic; /* empty: none, and so is the text */

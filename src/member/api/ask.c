@@ -186,13 +186,6 @@ static enum status take_family(struct json *json, void *form) {
     return family->bytes > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-static enum status ask_form_take_compat(struct json *json, void *form) {
-    struct slice text;
-    (void)form;
-    TRY(json_take_string(json, &text));
-    return slice_equal(text, slice_of_text(COMPAT_FIRST)) ? STATUS_OK : STATUS_BAD_VALUE;
-}
-
 enum {
     TITLE,
     HYPOTHESES,
@@ -216,7 +209,6 @@ enum {
     UNIT,
     DECIMALS,
     TOLERANCE,
-    COMPAT,
     ONE_IN,
     OWNED,
     ASK_FIELDS
@@ -248,7 +240,6 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [TOLERANCE] = {"tolerance", take_tolerance, false, NULL},
     [ONE_IN] = {"one_in", ask_form_take_one_in, false, "expected a whole number from 2 to 1000000"},
     [OWNED] = {"owned", ask_form_take_owned, false, "expected true or false"},
-    [COMPAT] = {"compat", ask_form_take_compat, false, "expected \"" COMPAT_FIRST "\""},
 };
 
 static bool ask_form_has_field(uint64_t present, int field) { return (present >> field & 1) != 0; }
@@ -300,7 +291,7 @@ static enum status check_ask(const struct draft *draft, uint64_t present, uint32
 
 /* Checks the required and forbidden fields for each kind of question. */
 static enum status check_kind(bool is_number, uint64_t present, struct refusal *ret_refusal) {
-    static const int of_labels[] = {COMPAT, HYPOTHESES, PRIOR, PRIOR_QUANTA, RHO, DECIDE_AT, CANARY, FAMILY},
+    static const int of_labels[] = {HYPOTHESES, PRIOR, PRIOR_QUANTA, RHO, DECIDE_AT, CANARY, FAMILY},
                      of_numbers[] = {UNIT, DECIMALS, TOLERANCE};
     const int *strange = is_number ? of_labels : of_numbers;
     size_t count = is_number ? sizeof of_labels / sizeof *strange : sizeof of_numbers / sizeof *strange;
@@ -390,7 +381,6 @@ static enum status ask_form_settle_trimmed(const struct draft *draft, const stru
         {FAMILY, "a family's members all judge the same observations"},
         {STANDING, expiring},
         {LIFETIME, expiring},
-        {COMPAT, "release " COMPAT_FIRST " had no such question"},
     };
     for (size_t i = 0; i < sizeof strange / sizeof *strange; i++)
         if (ask_form_has_field(present, strange[i].field) && (strange[i].field != STANDING || form->is_standing))
@@ -430,29 +420,12 @@ static enum status ask_form_settle_one_in(const struct draft *draft, const struc
                        RULES_OWNERLESS, RULES_OWNERLESS);
 }
 
-/* Call once all else is settled. */
-static enum status ask_form_settle_pool(struct draft *draft, uint64_t present, struct refusal *ret_refusal) {
-    struct item_ask *ask = &draft->item.ask;
-    if (ask->mode != MODE_POOL || draft->rules == RULES_FIRST) return STATUS_OK;
-    bool is_of_old = item_ask_may_be_first_pool(ask);
-    ask->is_first_pool = is_of_old && (draft->asks_first_pools || ask_form_has_field(present, COMPAT));
-    if (ask->is_first_pool && draft->rules < RULES_FIRST_POOLS)
-        return refusal_say(ret_refusal, STATUS_OLDER_RULES,
-                           "compat (" COMPAT_VARIABLE
-                           "): the group has to move to rules %d first (credimus member propose DIR rules %d)",
-                           RULES_FIRST_POOLS, RULES_FIRST_POOLS);
-    if (is_of_old) draft->first_cap = ask->cap;
-    if (!ask->is_first_pool && !ask_form_has_field(present, CAP)) ask->cap = question_pool_cap(ask->decide_at);
-    return STATUS_OK;
-}
-
 enum status form_take_ask(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     struct item_ask *ask = &draft->item.ask;
     struct ask_form form = {.ask = ask};
     uint64_t present;
     draft->content = slice_of(NULL, 0);
     draft->opening = OPENING_ORDINARY;
-    draft->first_cap = 0;
     draft->item.kind = ITEM_ASK;
     *ask = (struct item_ask){.decide_at = QUESTION_DECIDE_AT_DEFAULT, .window_us = QUESTION_WINDOW_DEFAULT_US};
     TRY(json_take_object(json, ask_fields, ASK_FIELDS, &form, &present, ret_refusal));
@@ -473,7 +446,8 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
     TRY(settle_standing(&form, present, ret_refusal));
     TRY(settle_waiting(ask, present, ret_refusal));
     if (ask_form_has_field(present, SUBJECT)) TRY(settle_subject(draft, &form, ret_refusal));
-    TRY(ask_form_settle_pool(draft, present, ret_refusal));
+    if (ask->mode == MODE_POOL && draft->rules > RULES_FIRST && !ask_form_has_field(present, CAP))
+        ask->cap = question_pool_cap(ask->decide_at);
     TRY(check_ask(draft, present, form.prior_count, ret_refusal));
     if (!ask_form_has_field(present, CANARY)) return STATUS_OK;
     return find_canary(ask, form.canary, &draft->opening, ret_refusal);
@@ -504,7 +478,6 @@ enum status form_take_encoded_ask(struct slice bytes, struct draft *draft, struc
     struct item_ask *ask = &draft->item.ask;
     draft->content = slice_of(NULL, 0);
     draft->opening = OPENING_ORDINARY;
-    draft->first_cap = 0;
     enum status status = item_take(&reader, &draft->item, NULL);
     if (status == STATUS_BAD_VALUE)
         return refusal_say(

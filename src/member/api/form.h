@@ -1,7 +1,7 @@
 /* Forms: what clients write as JSON objects, turned into items (docs/clients/formats.md).
  *
  *     ask      {title, hypotheses, mode | independent, prior | prior_quanta, cap, rho, decide_at, min_margin, window, deadline,
- *               canary, family, subject, standing, lifetime, min_support, wait_for_all, one_in, compat}
+ *               canary, family, subject, standing, lifetime, min_support, wait_for_all, one_in}
  *              {title, mode: "number", unit, decimals, tolerance, cap, min_margin, window, deadline, subject, standing, lifetime}
  *     tell     {question, observation, llr | loglik | probability | value, unit, content | content_base64, observed_at, round}
  *     retract  {question, observation}
@@ -23,13 +23,11 @@
  * takes the member's key to make it. */
 struct draft {
     struct item item;
-    uint32_t opening;      /* for an ask, the value to hide: a canary's true hypothesis, or OPENING_ORDINARY */
-    struct slice encoded;  /* the item as it arrived in CBOR; stays empty for JSON */
-    struct slice content;  /* the item's attachment; may be empty */
-    uint8_t *scratch;      /* CONTENT_BYTES_MAX bytes, set by the caller */
-    uint32_t rules;        /* the rules that will execute an ask, set by the caller */
-    bool asks_first_pools; /* as if every ask had the field `compat`; set by the caller */
-    int64_t first_cap;     /* the cap that this pool would have got under rules 1; 0 for any other ask */
+    uint32_t opening;     /* for an ask, the value to hide: a canary's true hypothesis, or OPENING_ORDINARY */
+    struct slice encoded; /* the item as it arrived in CBOR; stays empty for JSON */
+    struct slice content; /* the item's attachment; may be empty */
+    uint8_t *scratch;     /* CONTENT_BYTES_MAX bytes, set by the caller */
+    uint32_t rules;       /* the rules that will execute an ask, set by the caller */
     /* Normalises a question's subject. Set by the caller; NULL leaves subjects unchanged. */
     size_t (*spell)(struct slice text, char ret_subject[SUBJECT_BYTES_MAX]);
     char subject[SUBJECT_BYTES_MAX];

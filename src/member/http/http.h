@@ -208,7 +208,6 @@ struct http_config {
     const char *audit_directory;        /* the member's; NULL: no audit log, and sightings stay in memory */
     enum http_readers readers;
     struct token_topics public_lists; /* anybody may read these as ROLE_LIST does, while they are TLP:GREEN */
-    bool asks_first_pools;            /* as if every ask had the field `compat` */
     size_t body_bytes_max;            /* 0: HTTP_BODY_BYTES_MAX */
     /* Per address, with bursts of twice that; 0: 5000, and unlimited for this machine. */
     uint32_t requests_per_second;

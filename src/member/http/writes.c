@@ -87,10 +87,8 @@ static size_t writes_spell(struct slice text, char ret_subject[SUBJECT_BYTES_MAX
 }
 
 static struct draft new_draft(const struct request *request, uint8_t *scratch) {
-    return (struct draft){.scratch = scratch,
-                          .rules = replica_roster(http_replica(request->http))->rules,
-                          .asks_first_pools = request->http->asks_first_pools,
-                          .spell = writes_spell};
+    return (struct draft){
+        .scratch = scratch, .rules = replica_roster(http_replica(request->http))->rules, .spell = writes_spell};
 }
 
 static void note_place(struct submission *s, struct dedup_place place) {

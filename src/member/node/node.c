@@ -453,7 +453,6 @@ static enum status open_http(struct node *node) {
                                        .identity = identity,
                                        .backend = &backend,
                                        .index = node->index,
-                                       .asks_first_pools = config_compat() == CONFIG_COMPAT_FIRST,
                                        .readers = (enum http_readers)node->config->readers,
                                        .public_lists = node->config->public_lists,
                                        .audit_directory = node->config->directory,

@@ -110,26 +110,6 @@ static bool joining_find_open(struct request *request, struct item *item) {
     }
 }
 
-/* A pool that was asked under rules 1 had another default cap, and needed no mark for its arithmetic. Of one that has
- * ended the arithmetic is not known any more. */
-static bool joining_find_first_pool(struct request *request, const struct draft *draft) {
-    struct submission *s = &request->submission;
-    const struct machine *machine = http_machine(request->http);
-    const struct question_id asked = s->question;
-    struct item item = draft->item;
-    uint64_t index;
-    if (draft->first_cap == 0 || machine_genesis(machine)->rules != RULES_FIRST) return false;
-    item.ask.cap = draft->first_cap;
-    item.ask.is_first_pool = false;
-    if (joining_find_open(request, &item) && machine_find_question(machine, &s->question, &index) == STATUS_OK) {
-        const struct question *open = machine_question(machine, index).evidence;
-        if (open == NULL || question_parameters(open)->mode == QUESTION_POOL_1) return true;
-    }
-    s->question = asked;
-    s->is_executed = false;
-    return false;
-}
-
 /* Without an owner, a question's id covers the members. So one ask may have a question for each set that the group has had. */
 
 /* Which of these all members should join. Among equals it is the oldest. Liars alone can raise none above JOINING_ASKED. */
@@ -239,7 +219,7 @@ enum status joining_find(struct request *request, struct draft *draft) {
     struct item_ask *ask = &draft->item.ask;
     if (ask->is_ownerless) return joining_find_ownerless(request, draft);
     request->http->backend.commit(request->http->backend.context, ask, draft->opening, &ask->commitment);
-    request->submission.existed = joining_find_open(request, &draft->item) || joining_find_first_pool(request, draft);
+    request->submission.existed = joining_find_open(request, &draft->item);
     return STATUS_OK;
 }
 

@@ -419,7 +419,6 @@ static struct http *server_create(const struct http_config *config) {
     http->body_bytes_max = config->body_bytes_max != 0 ? config->body_bytes_max : HTTP_BODY_BYTES_MAX;
     server_set_access(http, config);
     http->audit = audit_open(config->audit_directory);
-    http->asks_first_pools = config->asks_first_pools;
     replica_status(http_replica(http), &status);
     http->self = status.self;
     http->certified_height = status.certified_height; /* nothing ran yet: it is from the ledger */

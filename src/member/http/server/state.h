@@ -48,7 +48,6 @@ struct http {
     bool is_pumping;
     struct token_topics public_lists;
     enum http_readers readers;
-    bool asks_first_pools;
     size_t body_bytes_max;
     uint16_t port;
     uint32_t self;
