@@ -40,7 +40,6 @@ def a_backup_has_each_in_full(member: Member) -> None:
     member.cluster.run("log", member.directory, "--check")
     member.cluster.run("backup", member.directory, str(copy))
     assert sql(copy, "SELECT bytes FROM content ORDER BY item") == [(text.encode(),) for text in CONTENTS.values()]
-    assert sql(copy, "PRAGMA user_version")[0] < (6,), "release 0.4.0 could not restore it"
     start(member)
 
 

@@ -174,8 +174,6 @@ enum status token_file_save(const char *path, const struct token_table *table, s
         json_t *token = token_file_describe(&table->at[i]);
         bytes_to_hex(table->at[i].hash.bytes, HASH_BYTES, hash);
         MUST(json_object_set_new(token, "sha256", json_string(hash)));
-        /* Releases up to 0.6.0 refuse a file with a limited token. Revoking it must make the file usable for them again. */
-        if (token_is_limited(&table->at[i]) && table->at[i].revoked_us != 0) MUST(json_object_del(token, "topics"));
         MUST(json_array_append_new(tokens, token));
         if (token_file_needs_version_2(&table->at[i])) version = TOKEN_FILE_VERSION;
     }

@@ -307,48 +307,18 @@ static enum status backup_unshare_contents(struct backup_job *copying, sqlite3 *
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-/* Takes the copy back to the oldest version that can hold it, so that an earlier release can restore it. Pages that
- * belong to a snapshot are entered into their table again when it is next needed. */
-static enum status backup_lower_version(sqlite3 *database, uint64_t version) {
-    static const struct {
-        uint32_t from;
-        const char *needs; /* counts what the version before can't hold */
-        const char *undo;
-    } steps[] = {
-        {SCHEMA_VERSION_SHARING, "SELECT count(*) " BACKUP_SHARED, ""},
-        {SCHEMA_VERSION_PAGES,
-         "SELECT (SELECT count(*) FROM meta WHERE key = 'base') + "
-         "(SELECT count(*) FROM page WHERE height > (SELECT coalesce(max(height), 0) FROM snapshot))",
-         "DROP TABLE page"},
-        {SCHEMA_VERSION_SEGMENTS, "SELECT count(*) " BACKUP_IN_SEGMENTS, ""},
-        {SCHEMA_VERSION_WAITING,
-         "SELECT (SELECT count(*) FROM waiting) + (SELECT count(*) FROM chunk WHERE height = 0)",
-         "DROP TABLE waiting"},
-    };
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-        uint64_t needed;
-        if (version != steps[i].from) continue;
-        TRY(database_number(database, steps[i].needs, &needed));
-        if (needed > 0) break;
-        TRY(database_execute(database, steps[i].undo));
-        TRY(database_set_version(database, (uint32_t)--version));
-    }
-    return STATUS_OK;
-}
-
 static enum status backup_absorb_into(struct backup_job *copying, sqlite3 *database) {
     char source[PATH_MAX];
     uint64_t version = 0;
     TRY(database_number(database, "PRAGMA user_version", &version));
-    if (version < SCHEMA_VERSION_WAITING) return STATUS_OK;
+    if (version < SCHEMA_VERSION_SEGMENTS) return STATUS_OK;
     if (OWNER_CALL(copying->copy->source, realpath(copying->copy->source, source) == NULL))
         return backup_explain_errno(copying, "reading the ledger", errno);
     TRY(segment_attach(database, source));
     TRY(database_execute(database,
                          "PRAGMA cell_size_check = ON; PRAGMA synchronous = OFF; PRAGMA journal_mode = OFF; BEGIN"));
-    if (version >= SCHEMA_VERSION_SEGMENTS) TRY(backup_absorb_bodies(copying, database));
+    TRY(backup_absorb_bodies(copying, database));
     if (version >= SCHEMA_VERSION_SHARING) TRY(backup_unshare_contents(copying, database));
-    TRY(backup_lower_version(database, version));
     return database_execute(database, "COMMIT");
 }
 

@@ -51,8 +51,8 @@ enum sightings_statement {
     SIGHTINGS_DELETE_LIFT,
 };
 
-/* Version 1 had its rows in the table `sightings`. They move in one transaction, and the table stays, empty, so that 0.3.0 gets
- * as far as reading the version. In statements, numbers are ?1 to ?7, and texts ?8 to ?11. */
+/* Version 1 had its rows in the table `sightings`. They move in one transaction.
+ * In statements, numbers are ?1 to ?7, and texts ?8 to ?11. */
 static const struct sidecar_layout sightings_layout = {
     .file = SIGHTINGS_FILE,
     .is_synced = true,

@@ -264,32 +264,6 @@ static void trigger_table_or_version_of_somebody_else_then_refused(void **state)
     assert_int_equal(backup_test_copy(bench, &copied), STATUS_OK);
 }
 
-static void the_copy_has_the_oldest_version_that_can_hold_it(void **state) {
-    static const struct {
-        const char *change;
-        uint32_t version;
-    } steps[] = {
-        {"", SCHEMA_VERSION},
-        {"INSERT INTO page VALUES (1, x'00', 3)", SCHEMA_VERSION_PAGES},
-    };
-    struct backup_bench *bench = *state;
-    struct ledger_copied copied;
-    sqlite3 *database;
-    assert_int_equal(sqlite3_open(bench->path, &database), SQLITE_OK);
-    assert_int_equal(database_migrate(database, SCHEMA_VERSION, SCHEMA_VERSION_PAGES), STATUS_OK);
-    assert_int_equal(sqlite3_close(database), SQLITE_OK);
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-        uint32_t version;
-        file_sql(bench->path, steps[i].change);
-        (void)unlink(bench->copy);
-        assert_int_equal(backup_test_copy(bench, &copied), STATUS_OK);
-        assert_int_equal(sqlite3_open(bench->copy, &database), SQLITE_OK);
-        assert_int_equal(database_version(database, &version), STATUS_OK);
-        assert_int_equal(sqlite3_close(database), SQLITE_OK);
-        assert_int_equal(version, steps[i].version);
-    }
-}
-
 static void items_wait_then_the_copy_has_them(void **state) {
     struct backup_bench *bench = *state;
     struct ledger_copied copied;
@@ -406,8 +380,6 @@ int main(void) {
         cmocka_unit_test_setup_teardown(name_taken_no_source_or_no_folder_then_refused, backup_test_set_up,
                                         backup_test_tear_down),
         cmocka_unit_test_setup_teardown(backup_another_chain_or_member_then_refused, backup_test_set_up,
-                                        backup_test_tear_down),
-        cmocka_unit_test_setup_teardown(the_copy_has_the_oldest_version_that_can_hold_it, backup_test_set_up,
                                         backup_test_tear_down),
         cmocka_unit_test_setup_teardown(trigger_table_or_version_of_somebody_else_then_refused, backup_test_set_up,
                                         backup_test_tear_down),

@@ -286,7 +286,6 @@ static void a_backup_is_one_file_without_segments(void **state) {
     shelf_close();
     segment_remove_all(shelf.path);
     shelf_open(shelf.other);
-    assert_int_equal(shelf_version(), SCHEMA_VERSION);
     for (size_t i = 0; i < 2; i++) shelf_expect(&batches[i], STATUS_OK);
     shelf_close();
     assert_int_equal(unlink(shelf.other), 0);

@@ -38,9 +38,6 @@ static const char past_upgrade[] =
     "ALTER TABLE thing ADD COLUMN marking INTEGER DEFAULT 0;"
     "DROP TABLE IF EXISTS sighting; DROP TABLE IF EXISTS listed; DROP TABLE IF EXISTS feed;"
     "CREATE TABLE sighting (question TEXT, summary TEXT, PRIMARY KEY (question, summary)) WITHOUT ROWID;"
-    /* Only older releases use this one. */
-    "CREATE TABLE listed (position INTEGER, name TEXT, PRIMARY KEY (position, name)) WITHOUT ROWID;"
-    "CREATE INDEX listed_name ON listed (name, position);"
     "CREATE TABLE feed (id TEXT PRIMARY KEY, bookmark TEXT) WITHOUT ROWID;";
 
 /* Additions that older releases can ignore, and that therefore need no version. */
