@@ -79,7 +79,7 @@ const belief = object({
   reason, reports: maybe(perMember({ favours: maybe(text), nats: number })),
   question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number', 'median', 'independent', 'tracked'),
   promise: maybe(object({ members: count, lead_quanta: number, leader: text, rival: text, totals: perMember({ total_quanta: number }) })),
-  textbook: maybe(object({ log_odds_quanta: logs })), capped: maybe(count),
+  textbook: maybe(object({ sum: object({ log_odds_quanta: logs }) })), capped: maybe(count),
   status, finality: oneOf('local', 'committed', 'provisional', 'final'), outcome: maybe(text),
   family: maybe(text), canary: maybe(text), topic: maybe(topicName), terms: maybe(terms), support: maybe(count), disputed: isTrue,
   calibrated: maybe(object({ label: text, probability: share, decided: isTrue, version: count })),
@@ -97,7 +97,7 @@ export const hasTotals = (mode) => mode !== 'panel' && mode !== 'number';
 
 /** @param {ReturnType<typeof belief>} question */
 const isPromiseWhole = ({ mode, promise, textbook, hypotheses, terms: its }) => (['median', 'independent'].includes(mode)
-  ? its && promise?.members >= Math.max(1, promise?.totals.length) && promise.members <= MEMBERS_MAX && textbook?.log_odds_quanta.length === hypotheses.length : !promise);
+  ? its && promise?.members >= Math.max(1, promise?.totals.length) && promise.members <= MEMBERS_MAX && textbook?.sum.log_odds_quanta.length === hypotheses.length : !promise);
 
 /** @param {ReturnType<typeof belief>} question */
 const isCaseOf = ({ jury, mode }) => jury !== null || mode === 'tracked';

@@ -22,16 +22,10 @@ export function promiseSentence({ terms, promise: { members } }) {
   return oneIn < 2 ? 'Its decide-at is so low that a verdict may be wrong more often than right.' : boundSentence('question', oneIn, members);
 }
 
-/** The prior and the sum of all totals. A record has their mean, unless they are independent. @param {Promising} question */
-export function textbookSum({ mode, promise, textbook, terms: { prior_quanta: prior } }) {
-  const averaged = mode === 'independent' ? 1 : promise.totals.length;
-  return textbook.log_odds_quanta.map((odds, i) => prior[i] + averaged * (odds - prior[i]));
-}
-
 /** @param {Promising} question */
 export function promiseNotes(question) {
   const { mode, hypotheses, promise } = question;
-  const shares = posteriorOf(textbookSum(question));
+  const shares = posteriorOf(question.textbook.sum.log_odds_quanta);
   const most = Math.max(...shares);
   const best = hypotheses.filter((_, i) => shares[i] === most);
   return [

@@ -359,7 +359,14 @@ function checkBelief(belief) {
 }
 
 /** In the form that the API gives it, without names. The totals ascend, and those of silent members are left out. */
-function readPromise({ terms, standing, family, topic, status, hypotheses, top }, field) {
+/** The prior and the sum of all totals, against the likeliest. A record has the mean of `averaged` totals. @param {bigint[]} mean @param {bigint[]} prior @param {number} averaged */
+export function textbookSum(mean, prior, averaged) {
+  const sums = mean.map((odds, i) => prior[i] + BigInt(averaged) * (odds - prior[i]));
+  const most = sums.reduce((a, b) => (a > b ? a : b));
+  return sums.map((sum) => Math.max(Number(sum - most), -(2 ** 61)));
+}
+
+function readPromise({ mode, terms, standing, family, topic, status, hypotheses, top }, field) {
   insist(terms && !standing && !family && !topic, 'a question of this kind has no promise');
   insist(['cap', 'rho', 'minMargin', 'minSupport', 'windowUs', 'trackRecord', 'compat'].every((name) => !terms[name]), 'the terms do not suit a promise');
   const { members, lead, rival, textbook, totals } = PROMISE(field, 'the promise');
@@ -370,7 +377,7 @@ function readPromise({ terms, standing, family, topic, status, hypotheses, top }
   return {
     promise: { members: Number(members), lead_quanta: Number(lead), leader: hypotheses[top], rival: hypotheses[rival],
       totals: told.map((member) => ({ member, total_quanta: Number(totals[member]) })) },
-    textbook: { log_odds_quanta: textbook.map(Number) } };
+    textbook: { sum: { log_odds_quanta: textbookSum(textbook, terms.prior, MODES[Number(mode)] === 'independent' ? 1 : told.length) } } };
 }
 
 /** What a belief's first later field says depends on its mode. */

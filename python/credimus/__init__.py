@@ -53,7 +53,7 @@ from ._follow import Follower, Update, follow
 from ._library import version as _version
 from ._logged import Clock, LoggedReport, Tip, verify_report
 from ._member import Member
-from ._promise import Jury, Promise, Textbook, Total
+from ._promise import Jury, Promise, Total
 from ._rounds import Round
 from ._sample import Sample, ToReview
 from ._sightings import Refusal, Reported
@@ -62,6 +62,7 @@ from ._spot_checked import SpotCase, SpotChecked, Weighed
 from ._spot_figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFigures, TableClass, TableFigures
 from ._stations import Answered, RefusedAnswer, Result
 from ._table import Caseload, CertifiedJuror, CertifiedTable, verify_table
+from ._textbook import Textbook, TextbookSum
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
 from ._tracked import CertifiedRecord, Reason, RecordCounts
 from ._trust import Trust
@@ -91,7 +92,8 @@ __all__ = [
     "LoggedReport", "Member", "MemberFigures", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap",
     "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Reason", "RecordCounts", "Refusal", "Refused",
     "RefusedAnswer", "Reported", "Result", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase",
-    "SpotCheck", "SpotChecked", "Standing", "State", "Status", "TableClass", "TableFigures", "Terms", "Textbook", "Tip",
+    "SpotCheck", "SpotChecked", "Standing", "State", "Status", "TableClass", "TableFigures", "Terms", "Textbook",
+    "TextbookSum", "Tip",
     "ToReview", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update",
     "Verdict", "Weighed", "Written", "backtest", "combine", "decide", "decide_many", "follow", "verify",
     "verify_absence", "verify_blocklist", "verify_list", "verify_receipt", "verify_report", "verify_spot_check",

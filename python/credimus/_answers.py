@@ -5,7 +5,8 @@ from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from msgspec import Struct
 
-from ._promise import IF_INDEPENDENT, Jury, Promise, Textbook, explain, explain_case, why_open
+from ._promise import IF_INDEPENDENT, Jury, Promise, explain, explain_case, why_open
+from ._textbook import Textbook
 from ._tracked import Reason, explain_question
 
 Ack: TypeAlias = Literal["local", "available", "committed", "final"]

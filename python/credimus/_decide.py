@@ -13,7 +13,8 @@ from ._amounts import Amount
 from ._arrays import call
 from ._labels import Labelled, Names, hypotheses_of, index_of, labelled, listed
 from ._library import library
-from ._promise import IF_INDEPENDENT, Promise, Textbook, explain, promise_of, short_promise, softmax, textbook_of
+from ._promise import IF_INDEPENDENT, Promise, explain, promise_of, short_promise, softmax, textbook_of
+from ._textbook import Textbook
 
 # The caller's own context may have any precision.
 PRECISE = Context(prec=40)

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 from msgspec import Struct
 
-from . import _library
+from . import _library, _textbook
 
 QUANTA_PER_NAT = 10**9
 IF_INDEPENDENT = " With independent=True it would lead by enough; choose that only if no two members share evidence."
@@ -60,17 +60,16 @@ class Promise(Struct, frozen=True):
         return f"{self.text}\n{self.assumption}"
 
 
-class Textbook(Struct, frozen=True):
-    """Textbook Bayes, which takes every member at its word, so that one liar can set it at will. Don't act on it.
+def _load_textbook(
+    posterior: tuple[float, ...], log_odds_quanta: tuple[int, ...], *inner: _textbook.TextbookSum | None
+) -> _textbook.Textbook | _textbook.TextbookSum | None:
+    """Pickles of 0.9.0 nest the sum in a mean of the same class, and those of 0.8.0 have only the mean."""
+    if not inner:
+        return None
+    return _textbook.TextbookSum(posterior, log_odds_quanta) if inner[0] is None else _textbook.Textbook(inner[0])
 
-    Attributes:
-        posterior: Like `log_odds_quanta`, from the mean of the members' totals, unless these are independent.
-        sum: What Bayes' rule gives, which adds all totals to the prior. None from a member of release 0.8.
-    """
 
-    posterior: tuple[float, ...]
-    log_odds_quanta: tuple[int, ...]
-    sum: "Textbook | None" = None
+Textbook = _load_textbook  # the name under which they look for it
 
 
 class Jury(Struct, frozen=True):
@@ -114,11 +113,11 @@ def promise_of(found: _library.Promise, hypotheses: Sequence[str], nameless: str
     )
 
 
-def textbook_of(found: _library.Promise, prior: object, hypotheses_count: int) -> Textbook:
+def textbook_of(found: _library.Promise, prior: object, hypotheses_count: int) -> _textbook.Textbook:
     """Textbook Bayes, as the API has it. The prior is in quanta, as the library has it."""
-    log_odds, summed = tuple(found.textbook[:hypotheses_count]), (c_int64 * hypotheses_count)()
+    summed = (c_int64 * hypotheses_count)()
     _library.library.credimus_textbook_sum(found, prior, hypotheses_count, summed)
-    return Textbook(softmax(log_odds), log_odds, Textbook(softmax(summed[:]), tuple(summed)))
+    return _textbook.Textbook(_textbook.TextbookSum(softmax(summed[:]), tuple(summed)))
 
 
 def short_lead(leader: str, lead_quanta: int, decide_at_quanta: int) -> str | None:
@@ -164,12 +163,16 @@ def explain_case(outcome: str | None, odds: int, one_in: int, is_open: bool = Fa
 
 
 def explain(
-    outcome: str | None, hypotheses: Sequence[str], promise: Promise | None, textbook: Textbook | None, why_not: str
+    outcome: str | None,
+    hypotheses: Sequence[str],
+    promise: Promise | None,
+    textbook: _textbook.Textbook | None,
+    why_not: str,
 ) -> str:
     """In the words of `credimus verify`."""
     lines = ["no verdict" if outcome is None else f"decided: {outcome}"]
     lines.append("This question makes no promise of how rarely it is wrong." if promise is None else str(promise))
-    if promise is not None and promise.totals and textbook is not None and textbook.sum is not None:
+    if promise is not None and promise.totals and textbook is not None:
         likeliest, share = max(zip(hypotheses, textbook.sum.posterior, strict=True), key=lambda pair: pair[1])
         percent = "above 99.99" if 100 * share > 99.99 else f"{100 * share:.2f}"
         lines.append(f"Textbook Bayes, taking every member at its word, would give: {likeliest}, {percent} %.")

@@ -19,9 +19,10 @@ from ._connection import LIST_BYTES_MAX, FilePath
 from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, TwoHistories, UnexpectedVerdict
 from ._files import _contents
 from ._library import library
-from ._promise import Jury, Promise, Textbook, explain, explain_case, promise_of, softmax, textbook_of, why_open
+from ._promise import Jury, Promise, explain, explain_case, promise_of, softmax, textbook_of, why_open
 from ._recent_check import JuryProofs
 from ._spared import blockable
+from ._textbook import Textbook
 from ._tracked import REASONS, CertifiedRecord, Reason, RecordCounts, explain_question
 from ._trust import Trust, _canonical_genesis, _Keys, _scratch, _trust_of
 

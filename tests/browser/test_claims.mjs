@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { nearestEntry } from '../../web/covers.js';
-import { promiseSentence, promisingOf, rankedTotals, textbookSum } from '../../web/promise.js';
-import { posteriorOf, readGenesis, readRoster, shortfallOf, verifyCertificate } from '../../web/verify.js';
+import { promiseSentence, promisingOf, rankedTotals } from '../../web/promise.js';
+import { posteriorOf, readGenesis, readRoster, shortfallOf, verifyCertificate, textbookSum } from '../../web/verify.js';
 
 const claims = JSON.parse(readFileSync(process.env.CLAIMS));
 const genesis = await readGenesis(claims.genesis);
@@ -67,8 +67,7 @@ for (const one of claims.reports)
   });
 
 test('textbook Bayes is the prior and the sum, where the record has the mean', () => {
-  const question = { promise: { totals: Array(4) }, textbook: { log_odds_quanta: [-4, 0] }, terms: { prior_quanta: [-7, 0] } };
-  assert.deepEqual(['median', 'independent'].map((mode) => textbookSum({ ...question, mode })), [[5, 0], [-4, 0]]);
+  assert.deepEqual([4, 1].map((averaged) => textbookSum([-4n, 0n], [-7n, 0n], averaged)), [[0, -5], [-4, 0]]);
 });
 
 const resultOf = async (file) => (await verifyCertificate(new TextEncoder().encode(file), genesis)).result;

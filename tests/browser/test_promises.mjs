@@ -81,7 +81,7 @@ pageTest('a group that only asks questions sees them first', async (page) => {
 pageTest('a promise that was not signed fails the check, and a broken one is refused', async (page) => {
   for (const [what, change] of [
     ['promise', ({ promise }) => (promise.members = 10)], ['promise', ({ promise }) => promise.totals.shift()],
-    ['promise', ({ promise }) => (promise.totals[0].member = 6)], ['promise', ({ textbook }) => textbook.log_odds_quanta.reverse()],
+    ['promise', ({ promise }) => (promise.totals[0].member = 6)], ['promise', ({ textbook }) => textbook.sum.log_odds_quanta.reverse()],
     ['mode', (json) => (json.mode = 'independent')], ['terms', ({ terms }) => (terms.decide_at = 7)],
   ]) {
     await edit(page, pathOf('median'), change);

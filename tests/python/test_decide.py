@@ -3,6 +3,7 @@
 import ctypes
 import decimal
 import math
+import pickle
 import unittest
 from decimal import Decimal
 
@@ -54,9 +55,6 @@ class Tables(unittest.TestCase):
             self.assertEqual(got.outcome, next((str(a) for a in range(k) if leads[a] >= at), None))
             self.assertAlmostEqual(got.posterior[got.leader], max(1 / k, 1 / (1 + math.exp(-leads[got.leader]))), 6)
             self.assertEqual((got.promise.silent, got.promise.one_in), (weights.count(0), int(math.exp(at))))
-            share = 1 if independent else 1 / max(1, n - weights.count(0))
-            sums = np.log(prior) + share * np.sum(heard, axis=0)
-            np.testing.assert_allclose(np.array(got.textbook.log_odds_quanta) / 1e9, sums - sums.max(), atol=1e-6)
             sums = np.log(prior) + np.sum(heard, axis=0)
             np.testing.assert_allclose(np.array(got.textbook.sum.log_odds_quanta) / 1e9, sums - sums.max(), atol=1e-6)
             decided += got.outcome is not None
@@ -83,6 +81,13 @@ class Tables(unittest.TestCase):
         self.assertNotIn("independent=True", said)
         self.assertIn("independent=True", decide([[0, 5]] * 25).explain())
         self.assertNotIn("independent=True", decide([[0, 0.1]] * 25, independent=True).explain())
+
+    def test_pickles_with_the_mean_load_without_it(self) -> None:
+        def pickled(share: bytes, more: bytes) -> bytes:
+            return b"ccredimus._promise\nTextbook\n((F" + share + b"\nt(I0\nt" + more + b"tR"
+
+        self.assertEqual(pickle.loads(pickled(b"0.5", pickled(b"1.0", b"N")) + b".").sum.posterior, (1.0,))  # 0.9.0
+        self.assertIsNone(pickle.loads(pickled(b"0.5", b"") + b"."))  # 0.8.0
 
     def test_arrays_count_as_lists_and_floats_are_rounded(self) -> None:
         table = np.array(some_totals(7, 3, 5))
@@ -150,7 +155,7 @@ class Members(unittest.TestCase):
             self.assertEqual((belief.promise, belief.explain()), (verdict.promise, verdict.explain() + hint))
             self.assertEqual({total.name for total in verdict.promise.totals}, {f"m{i}" for i in range(is_silent, 7)})
             said = [
-                (it.promise.lead_quanta, it.promise.leader, it.promise.rival, it.textbook.log_odds_quanta)
+                (it.promise.lead_quanta, it.promise.leader, it.promise.rival, it.textbook.sum.log_odds_quanta)
                 + tuple((total.member, total.total_quanta, total.kept) for total in it.promise.totals)
                 for it in (belief, verdict, table)
             ]

@@ -92,8 +92,8 @@ static void coin_print_total(const json_t *total) {
 
 static int coin_explain(struct demo *demo, const json_t *belief) {
     const json_t *promise = json_object_get(belief, "promise"), *totals = json_object_get(promise, "totals");
-    double tails =
-        json_number_value(json_array_get(json_object_get(json_object_get(belief, "textbook"), "posterior"), 1));
+    const json_t *sum = json_object_get(json_object_get(belief, "textbook"), "sum");
+    double tails = json_number_value(json_array_get(json_object_get(sum, "posterior"), 1));
     if (tails <= 0.9999) return demo_fail(demo, "the lies should have fooled a plain sum, but did not");
     (void)printf("       %*s| heads\n", COIN_COLUMNS, "tails ");
     for (size_t i = 0; i < json_array_size(totals); i++) coin_print_total(json_array_get(totals, i));

@@ -46,14 +46,6 @@ static void promise_render_totals(struct text *text, const struct record_belief 
     text_put_text(text, "]");
 }
 
-static void promise_render_odds(struct text *text, const int64_t *log_odds, uint32_t count) {
-    text_put_text(text, "\"posterior\": ");
-    promise_render_posterior(text, log_odds, count);
-    text_put_text(text, ", \"log_odds_quanta\": [");
-    for (uint32_t j = 0; j < count; j++) text_format(text, "%s%" PRId64, j > 0 ? ", " : "", log_odds[j]);
-    text_put_text(text, "]");
-}
-
 static void promise_render_textbook(struct text *text, const struct record_belief *belief,
                                     const struct promise *promise) {
     int64_t sum[HYPOTHESES_MAX];
@@ -61,11 +53,12 @@ static void promise_render_textbook(struct text *text, const struct record_belie
     for (uint32_t m = 0; m < promise->places; m++) told += promise->totals[m] != PROMISE_SILENT;
     trimmed_textbook_sum(promise->textbook, belief->terms.prior, belief->hypotheses_count,
                          belief->mode == MODE_INDEPENDENT ? 1 : told, sum);
-    text_put_text(text, ", \"textbook\": {");
-    promise_render_odds(text, promise->textbook, belief->hypotheses_count);
-    text_put_text(text, ", \"sum\": {");
-    promise_render_odds(text, sum, belief->hypotheses_count);
-    text_put_text(text, "}}");
+    text_put_text(text, ", \"textbook\": {\"sum\": {\"posterior\": ");
+    promise_render_posterior(text, sum, belief->hypotheses_count);
+    text_put_text(text, ", \"log_odds_quanta\": [");
+    for (uint32_t j = 0; j < belief->hypotheses_count; j++)
+        text_format(text, "%s%" PRId64, j > 0 ? ", " : "", sum[j]);
+    text_put_text(text, "]}}");
 }
 
 void promise_render(struct text *text, const struct record_belief *belief, const struct roster *roster) {
