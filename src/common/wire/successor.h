@@ -19,10 +19,6 @@ enum {
     SUCCESSOR_HANDOVERS_BYTES_MAX = SUCCESSORS_BYTES_MAX / 2,
 };
 
-/* A release can't read a genesis with newer rules than its own, so a successor on the newest would strand the hosts that are not
- * upgraded yet. It gets its predecessor's, but at least those that the first release which follows successors knew. */
-static inline uint32_t successor_rules(uint32_t before) { return before > RULES_OUTAGES ? before : RULES_OUTAGES; }
-
 struct successor {
     struct hash after; /* the old chain */
     /* Lines of wire/handover_file.h, from the old chain's genesis to a roster that has the signing key. Borrowed. */

@@ -364,7 +364,7 @@ enum status machine_load_proven(struct machine *machine, const struct record_sna
  *
  * If too many members have amnesia at once, their chain cannot continue and a new one takes over its state.
  *
- * Builds a successor's genesis as of the last executed height, with the current members and successor_rules. The
+ * Builds a successor's genesis as of the last executed height, with the current members and the newest rules. The
  * founding state is left unset. */
 void machine_heir(const struct machine *machine, struct genesis *ret_heir);
 /* Turns the current state into a founding state, after which the machine is only good for machine_save. `heir` is the

@@ -404,7 +404,7 @@ void machine_heir(const struct machine *machine, struct genesis *ret_heir) {
     *ret_heir = machine->genesis;
     ret_heir->created_us = machine->setting.now_us;
     ret_heir->threshold = roster->threshold;
-    ret_heir->rules = successor_rules(roster->rules);
+    ret_heir->rules = RULES_NEWEST;
     ret_heir->members = roster->members;
     ret_heir->vacant = roster->members - heads;
     memcpy(ret_heir->member_names, roster->names, sizeof ret_heir->member_names);

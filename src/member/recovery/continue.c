@@ -80,7 +80,7 @@ static enum status continue_make_empty(struct continuing *c) {
                               .members = PLACES_MIN,
                               .vacant = PLACES_MIN - 1,
                               .state_bytes_max = c->config.genesis.state_bytes_max,
-                              .rules = successor_rules(known->rules)};
+                              .rules = RULES_NEWEST};
     if (c->config.member != 0)
         return config_refuse(
             c->detail, STATUS_CONFLICT,

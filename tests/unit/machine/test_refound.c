@@ -31,7 +31,7 @@ static struct refound_test_past past_to(uint64_t seed, uint32_t blocks, bool end
         workload_execute(past.workload, past.world);
     }
     machine_heir(past.world->machine, &past.heir);
-    assert_int_equal(past.heir.rules, genesis.rules < 8 ? 7 : genesis.rules);
+    assert_int_equal(past.heir.rules, RULES_NEWEST);
     return past;
 }
 
