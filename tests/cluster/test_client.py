@@ -129,8 +129,9 @@ def check_waiting(cluster: Cluster, client: Driven) -> None:
     weak = decide(cluster, client, subject="pump 9", one_in=20)
     client.fails(UNEXPECTED, "WEAK_PROMISE: the verdict is valid, but", "wait", id=weak, ms=PATIENT_MS)
     assert client.must("wait", id=weak, one_in=20) == "worn"
-    for options in {"waivers": 1}, {"is_old": 1}:  # CREDIMUS_VALID_ONLY, and a program with the header of 0.9.0
-        assert client.open(directory=cluster.members[3].directory, **options).must("wait", id=weak) == "worn"
+    assert client.open(directory=cluster.members[3].directory, waivers=1).must("wait", id=weak) == "worn"  # VALID_ONLY
+    client.open(directory=cluster.members[3].directory, is_old=1)  # a program with the header of 0.9.0
+    client.fails(UNEXPECTED, "WEAK_PROMISE", "wait", id=weak, ms=PATIENT_MS)
 
     asked = decide(cluster, client)
     assert client.must("wait", id=asked, ms=0, expect="worn", subject="pump 3", one_in=99, save=file) == "worn"

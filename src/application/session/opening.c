@@ -104,8 +104,7 @@ static int opening_fill(struct credimus_client *client, const struct credimus_cl
     SESSION_TRY(session_take_struct(client, "options", given, OPENING_OPTIONS_BYTES, &options, sizeof options));
     SESSION_TRY(opening_check(client, &options));
     client->timeout_ms = options.timeout_ms > 0 ? options.timeout_ms : OPENING_TIMEOUT_MS;
-    /* A program that was built without the field could waive nothing, so it keeps what its release did. */
-    client->waivers = given->size < sizeof options ? CREDIMUS_VALID_ONLY : (uint32_t)options.waivers;
+    client->waivers = (uint32_t)options.waivers;
     client->bounds.cancel_file = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (client->bounds.cancel_file < 0) return session_say(client, CREDIMUS_E_MEMORY, "no file descriptor is left");
     SESSION_TRY(opening_aim(client, &options));
