@@ -15,7 +15,7 @@ static void fuzz_overrides_updates(struct slice input) {
     struct text text = {0};
     (void)override_copy_replay(&copy, whole.topic, input);
     overrides_update_put_head(&text, &whole);
-    override_sets_put(&text, copy.sets, OVERRIDE_ORIGINS);
+    override_sets_put(&text, copy.sets);
     overrides_update_put_end(&text, &whole);
     require(override_copy_replay(&again, whole.topic, fuzz_overrides_slice(&text)));
     for (size_t origin = 0; origin < OVERRIDE_ORIGINS; origin++) {

@@ -265,9 +265,7 @@ class Follower:
             if refused.error == "TOO_EARLY":  # it may be in a shorter history
                 with suppress(Refused):
                     self._trust._compare(connection.fetch(path, {"subject": "-"}, most=LIST_BYTES_MAX))
-            if refused.error != "BAD_VALUE":  # how a member of 0.2.0 meets those arguments
-                raise
-        return connection.fetch(path, {}, most=LIST_BYTES_MAX)
+            raise
 
 
 def follow(

@@ -148,10 +148,10 @@ class Member:
             return http.client.HTTPSConnection(host, int(port), timeout=timeout, context=trust)
         return http.client.HTTPConnection(host, int(port), timeout=timeout)
 
-    def request(self, method, path, body=None, token=True, kind="application/json", connection=None):
+    def request(self, method, path, body=None, token=True, kind="application/json", connection=None, headers=()):
         own = connection is None
         connection = connection or self.connection()
-        headers = {"Content-Type": kind}
+        headers = {"Content-Type": kind, **dict(headers)}
         if token:
             headers["Authorization"] = f"Bearer {self.token if token is True else token}"
         if body is not None and not isinstance(body, (bytes, str)):

@@ -1,5 +1,5 @@
 """Addresses spread by themselves: to a member behind NAT that did not vote, through others while the group is halted,
-and over a restart. With $CREDIMUS_OLD, also beside a member of that release."""
+and over a restart."""
 
 import json
 import os
@@ -7,7 +7,6 @@ import signal
 import tempfile
 from pathlib import Path
 
-import skips
 from cluster import Cluster, Member, Refused, free_base_port
 from roster import handed_over, in_epoch, log_of
 
@@ -105,22 +104,6 @@ def mistakes_change_nothing(cluster: Cluster) -> None:
         raise AssertionError("a reload needs no token")
 
 
-class Mixed(Cluster):
-    def command(self, member: Member, *options: str) -> list[str]:
-        return [os.environ["CREDIMUS_OLD"] if member.number == 3 else self.binary, "start", member.directory, *options]
-
-
-def an_old_release_is_sent_no_notice() -> None:
-    with Mixed(4, rules=5) as cluster:
-        first, second, _, old = cluster.members
-        cluster.run("member", "move", first.directory, "--no-address")
-        cluster.wait_until(lambda: peer(second, first)["address"] is None, "the address is withdrawn")
-        first.ask(title="After the move?", hypotheses=["yes", "no"], mode="pool")
-        cluster.settle()
-        assert old.status()["counters"]["frames_refused"] == 0
-        assert peer(first, old)["address"] == old.config["listen"]
-
-
 def main() -> None:
     with Cluster(4, vacant=2) as cluster:
         mistakes_change_nothing(cluster)
@@ -129,8 +112,6 @@ def main() -> None:
         a_move_spreads_while_the_group_is_halted(cluster)
         addresses_survive_a_restart_and_obey_the_operator(cluster)
         assert not any("refused addresses" in log_of(member) for member in cluster.members)
-    if skips.can_try("beside an old release", skips.unset("CREDIMUS_OLD")):
-        an_old_release_is_sent_no_notice()
 
 
 main()

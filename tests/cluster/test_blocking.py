@@ -114,7 +114,7 @@ def a_ban_is_explained_on_both_machines_and_lifted_as_told(site: Site) -> None:
         assert "mistyped" in run(root, "why", "198.51.100.700") and "mistyped" not in said
         assert "hosts: free" in run(root, "lookup", "198.51.100.8")
     says(site.member, rf"^{BANNED}\tlisted\tsupport \d+\tmembers 1\thosts: blocked", "lookup", site.directory, BANNED)
-    assert run(site.member, "lookup", site.directory, "192.0.2.1") == "192.0.2.1\tunknown\tsupport 0\tmembers 0\n"
+    assert run(site.member, "lookup", site.directory, "192.0.2.1") == run(site.member, "lookup", "192.0.2.1")
     assert "no/such" in run(site.member, "lookup", "no/such", BANNED, expect=1), "a mistyped directory is no subject"
     assert json.loads(run(site.host, "why", BANNED, "--json"))["hosts"]["bans"][0]["step"] == 1
     paste(site.member.parent, run(site.member.parent, "why", *site.access, NEIGHBOUR))

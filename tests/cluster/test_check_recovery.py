@@ -1,15 +1,9 @@
-"""A group moves to rules 11 with cases open. Its first spot check outlasts pruning and the checker's ledger.
-
-With CREDIMUS_OLD, the program of 0.7.0, that must verify the old jury's table, and leave the spot check unchecked.
-"""
+"""A group moves to rules 11 with cases open. Its first spot check outlasts pruning and the checker's ledger."""
 
 import json
-import os
 import random
-import subprocess
 from pathlib import Path
 
-import skips
 from checked_jury import CheckedJury
 from cluster import Cluster, Member, dice
 from pruned import prune, restart
@@ -70,14 +64,8 @@ def a_check_outlasts_pruning_and_a_lost_ledger(group: Cluster, chance: random.Ra
 def main() -> None:
     with Cluster(4, rules=10) as group:
         group.damages = True
-        table = open_cases_come_through_the_move(group)
-        check = a_check_outlasts_pruning_and_a_lost_ledger(group, dice())
-        if not skips.can_try("the released verifier", skips.unset("CREDIMUS_OLD")):
-            return
-        for file, status, words in (table, 0, "OK"), (check, 2, "NOT CHECKED"):
-            command = [os.environ["CREDIMUS_OLD"], "verify", str(file), "--genesis", group.genesis]
-            done = subprocess.run(command, capture_output=True, text=True, check=False)
-            assert done.returncode == status and words in done.stdout + done.stderr, done
+        open_cases_come_through_the_move(group)
+        a_check_outlasts_pruning_and_a_lost_ledger(group, dice())
 
 
 main()

@@ -1,15 +1,9 @@
-"""A group moves to rules 12 with a question open. A steady liar is named at one asker, and then everywhere.
-
-With CREDIMUS_OLD, the program of 0.8.0, that must verify a verdict in which the liar had no weight.
-"""
+"""A group moves to rules 12 with a question open. A steady liar is named at one asker, and then everywhere."""
 
 import json
-import os
 import signal
-import subprocess
 from pathlib import Path
 
-import skips
 from cluster import Cluster, Member
 
 LIAR_OPPOSES = {3: -50, 0: 9, 1: 9, 2: 9}
@@ -127,11 +121,7 @@ def main() -> None:
     with Cluster(4, rules=11) as group:
         one_askers_count_is_a_trouble_only_there(group, move(group))
         asking_first_hides_nobody(group)
-        saved = save_a_verdict(group)
-        if skips.can_try("the released verifier", skips.unset("CREDIMUS_OLD")):
-            command = [os.environ["CREDIMUS_OLD"], "verify", str(saved), "--genesis", group.genesis]
-            done = subprocess.run(command, capture_output=True, text=True, check=False)
-            assert done.returncode == 0 and "OK" in done.stdout, done
+        save_a_verdict(group)
     with Cluster(4) as group:
         a_second_name_voids_the_promise(group)
 

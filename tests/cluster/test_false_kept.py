@@ -1,13 +1,8 @@
-"""Each kind of spot check on which the gate now closes, and on which 0.8.0 let wrong verdicts pass.
+"""Each kind of spot check on which the gate now closes, and on which 0.8.0 let wrong verdicts pass."""
 
-With CREDIMUS_OLD, the program of 0.8.0, it shows that too.
-"""
-
-import os
 import random
 import time
 
-import skips
 from checked_jury import CheckedJury
 from cluster import Cluster, dice
 
@@ -41,9 +36,9 @@ def old_cases(jury: CheckedJury, chance: random.Random) -> str:
     return f"{time.monotonic() - began + 8:.0f}s"
 
 
-def try_all(binary: str | None, status: int) -> None:
+def main() -> None:
     chance = dice()
-    with Cluster(4, binary) as group:
+    with Cluster(4) as group:
         for judge, terms in (few_odds, []), (a_rare_class, ["--by-class"]), (old_cases, []):
             jury = CheckedJury(group, judge.__name__.replace("_", "-"), *terms)
             within = judge(jury, chance)
@@ -52,9 +47,7 @@ def try_all(binary: str | None, status: int) -> None:
             words = [group.members[1].directory, case, "--topic", jury.topic, "--genesis", group.genesis]
             wrong = "legit" if truth == "fraud" else "fraud"
             group.run("gate", *words, "--expect", wrong)
-            group.run("gate", *words, "--expect", wrong, "--checked-within", within, expect=status)
+            group.run("gate", *words, "--expect", wrong, "--checked-within", within, expect=3)
 
 
-try_all(None, 3)
-if skips.can_try("the released gate", skips.unset("CREDIMUS_OLD")):
-    try_all(os.environ["CREDIMUS_OLD"], 0)
+main()

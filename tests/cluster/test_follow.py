@@ -345,13 +345,7 @@ def a_mirror_withdraws_a_list_that_becomes_confidential(cluster: Cluster) -> Non
 
 
 def sources_without_deltas_are_polled(cluster: Cluster) -> None:
-    def released(request: Handler) -> None:
-        """A member of 0.2.0."""
-        request.send_file(
-            *((b'{"error": "BAD_VALUE"}', 422) if "since=" in request.path else relay(cluster.members[1], request))
-        )
-
-    with Follower(cluster, "polled") as follower, Server(follower.www) as server, Server(answer=released) as member:
+    with Follower(cluster, "polled") as follower, Server(follower.www) as server:
         file = follower.www / TOPIC / "certificate"
         file.parent.mkdir(parents=True)
         file.write_bytes(certificate(cluster.members[1]))
@@ -364,9 +358,6 @@ def sources_without_deltas_are_polled(cluster: Cluster) -> None:
         shutil.move(follower.www / "new", file)
         follower.await_listed("static.example")
         follower.stop()
-        listed(cluster, "released.example")
-        follower.once(member.url)
-        assert "released.example" in follower.listed() and 0 < (follower.state / "changes").stat().st_size < 20000
 
 
 def it_gives_up_its_rights(cluster: Cluster) -> None:

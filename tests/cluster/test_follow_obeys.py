@@ -106,7 +106,7 @@ def the_members_word_counts_whatever_the_group_does() -> None:
             waiting.terminate()
         for subject in ("203.0.113.1", "203.0.113.2", "198.51.100.99"):
             assert still(member, subject) == "group"
-            assert not member.post(f"/{TOPIC}/unblocks", subject, kind="text/plain")["has_old_hosts"]
+            member.post(f"/{TOPIC}/unblocks", subject, kind="text/plain")
             assert still(member, subject) is None
         await_verdicts(follower, "192.0.2.1", "203.0.113.1 203.0.113.2 198.51.100.99")
         member.tell_lines([objection | {"subject": "198.51.100.99", "llr": -3}], "local")
@@ -190,7 +190,7 @@ def a_bad_part_of_the_allow_list_harms_no_other() -> None:
         assert visit(member, "mail")["state"] == "behind" and not visit(member, "mail")["applied"]
 
 
-def a_member_of_the_last_release_is_followed_all_the_same() -> None:
+def members_and_hosts_that_are_too_old_are_named() -> None:
     with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as follower, Server() as server:
         member = cluster.members[0]
         tell([member], ["192.0.2.1"])
@@ -200,19 +200,21 @@ def a_member_of_the_last_release_is_followed_all_the_same() -> None:
 
         server.answer = serve
 
-        def said(url: str) -> str:
-            line = [cluster.binary, *follower.line(url, "--own", "--once", "-o", str(follower.output))]
-            return subprocess.run(line, capture_output=True, text=True, check=True).stderr
+        line = [cluster.binary, *follower.line(server.url, "--own", "--once", "-o", str(follower.output))]
+        done = subprocess.run(line, capture_output=True, text=True, check=False)
+        assert done.returncode != 0 and "older release, upgrade it" in done.stderr, done
 
-        assert "does not send its allow list" in said(server.url)
-        assert (follower.state / "own").read_bytes().startswith(b"credimus/own/1\n") and blocks(follower, "192.0.2.1")
-        assert "does not send" not in said(source(member)) and blocks(follower, "192.0.2.1")
-
-        # The requests of a host of that release.
-        member.get(f"/{TOPIC}/certificate?since=0")
-        member.get(f"/{TOPIC}/own?since=0")
-        assert member.post(f"/{TOPIC}/unblocks", "192.0.2.1", kind="text/plain")["has_old_hosts"]
-        assert "it runs 0.3.0" in cluster.run("status", member.directory)
+        # The requests of hosts of 0.3.0 and 0.4.0.
+        for name, query in ("three", "since=0"), ("four", "version=2&applied=true"):
+            token = Host(member, name, role="report,own").token
+            member.request("GET", f"/{TOPIC}/certificate?since=0", token=token)
+            member.request("GET", f"/{TOPIC}/own?{query}", token=token)
+        for said in (
+            cluster.run("status", member.directory, "--check", expect=1),
+            cluster.run("status", member.directory),
+            cluster.run("unban", member.directory, "192.0.2.9", expect=1),
+        ):
+            assert all(re.search(f"{name}.*upgrade it", said) for name in ("three", "four")), said
 
 
 def no_list_is_enforced_without_the_members_word() -> None:
@@ -266,7 +268,7 @@ STORIES: list[Callable[[], None]] = [
     a_large_update_is_logged_as_counts,
     the_members_word_counts_whatever_the_group_does,
     a_bad_part_of_the_allow_list_harms_no_other,
-    a_member_of_the_last_release_is_followed_all_the_same,
+    members_and_hosts_that_are_too_old_are_named,
     no_list_is_enforced_without_the_members_word,
 ]
 

@@ -1,7 +1,7 @@
 """A group gets more members than its genesis has places, by the commands of docs/start/deploy.md.
 
 Without arguments, four members at four places become five. `test_growth.py MEMBERS` starts from the guide's eight
-places under rules 4, moves to rules 5 and grows to that many; with $CREDIMUS_OLD, that release founds the group."""
+places under rules 4, moves to rules 5 and grows to that many."""
 import json
 import os
 import re
@@ -80,8 +80,7 @@ def move_to_rules_5(cluster: Cluster) -> None:
 def main() -> None:
     size = int(sys.argv[1]) if len(sys.argv) > 1 else 5
     is_long = len(sys.argv) > 1
-    old = os.environ.get("CREDIMUS_OLD") if is_long else None
-    with Cluster(4, binary=old, vacant=4 if is_long else 0, rules=4 if is_long else None) as cluster:
+    with Cluster(4, vacant=4 if is_long else 0, rules=4 if is_long else None) as cluster:
         first = cluster.members[0]
         question = first.post("/v1/questions?ack=final", PANEL)["question"]
         cluster.settle()

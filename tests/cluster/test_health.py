@@ -190,7 +190,7 @@ def followers_that_say_nothing_are_found_out() -> None:
         visit(member.status()["final_height"])
         await_health(member)
 
-        member.request("GET", f"/{TOPIC}/own", token=host.token)
+        member.request("GET", f"/{TOPIC}/own?version=2", token=host.token, headers={"Credimus-Held": "0 0 0"})
         cluster.skip(600)
         await_cause(member, "host_silent", "unseen has not asked")
         cluster.run("token", "revoke", member.directory, "unseen")

@@ -5,11 +5,9 @@ usage: test_lifts.py LIBRARY [STORY], where the library is built from false_cloc
 
 import json
 import re
-import select
 import signal
 import subprocess
 import sys
-import time
 
 import clocks
 import skips
@@ -92,12 +90,6 @@ def a_halted_group() -> None:
         host.process.send_signal(signal.SIGCONT)
         assert json.loads(cluster.run("unban", member.directory, OTHER, "--json"))["unapplied"] == []
 
-        # A host of 0.4.0 gets no line that it would refuse, and is not taken to have freed anything.
-        answer = member.request("GET", "/v1/topics/threats/own?version=2", token=Host(member, "old", role="own").token)
-        assert set(re.findall(r"^add (\w+)", answer.decode(), re.M)) == {"lifted"}
-        with clock.hurried():
-            assert "the group is halted" in cluster.run("unban", member.directory, OTHER, expect=1)
-
         # An objection needs no group either, so a host that lacks it is named.
         host.process.send_signal(signal.SIGSTOP)
         with clock.hurried():
@@ -141,49 +133,6 @@ def unblock_waits_for_the_hosts() -> None:
         assert "203.0.113.1" not in host.listed()
         member.kill()
         assert allow("203.0.113.2") == ""
-
-
-def an_older_host_is_asked_again() -> None:
-    """It applies a lift only with the group's next list, and says so only when its request ends."""
-
-    def ask(height: int, query: str = "") -> None:
-        path = f"/v1/topics/threats/own?version=2&height={height}&since={positions[0]}&overrides={positions[1]}{query}"
-        positions[:] = re.findall(r"^position (\d+)", member.request("GET", path, token=old.token).decode(), re.M)
-
-    def unapplied() -> list[dict[str, str]]:
-        found: list[dict[str, str]] = member.get(f"/v1/topics/threats/bans?subject={OWNER}")["unapplied"]
-        return [each for each in found if each["host"] == "old"]
-
-    def ask_as_a_new_host(query: str = "") -> None:
-        headers = {"Authorization": f"Bearer {member.token}", "Credimus-Held": "0 0 0"}
-        new.request("GET", f"/v1/topics/threats/own?version=2{query}", headers=headers)
-
-    def has_seen_the_retraction() -> bool:
-        """Until then, the ban's end is dated a day ahead."""
-        ask_as_a_new_host()
-        end = re.search(rb"^add ended (\d+)", new.getresponse().read(), re.M)
-        return end is not None and int(end[1]) < time.time() + 3600
-
-    with Cluster(1, engine="native") as cluster:
-        member, positions = cluster.members[0], ["0", "0"]
-        old, new = Host(member, "old", role="report,own"), member.connection()
-        old.report(OWNER)
-        reported(member)
-        before = member.status()["height"]
-        ask(before)
-        member.post("/v1/topics/threats/unbans", OWNER, kind="text/plain")
-        reported(member)
-        cluster.wait_until(has_seen_the_retraction, "the member has seen the retraction")
-        ask(before)
-        after = member.status()["height"]
-        member.request("GET", f"/v1/topics/threats/certificate?since={after}", token=old.token)
-        ask_as_a_new_host(f"&height={after}&since={positions[0]}&overrides={positions[1]}&wait=true")
-        cluster.wait_until(lambda: b"http_waiting_requests 1" in member.get("/metrics"), "the new host waits")
-        ask(before, "&wait=true")
-        assert not select.select([new.sock], [], [], 0)[0], "the older host had to wait as long as the new one"
-        assert unapplied() == [{"host": "old", "state": "older"}]
-        ask(after)
-        assert unapplied() == []
 
 
 def a_lift_does_not_undo_a_running_group() -> None:
@@ -399,7 +348,6 @@ STORIES = [
     a_halted_group,
     a_lift_does_not_undo_a_running_group,
     unblock_waits_for_the_hosts,
-    an_older_host_is_asked_again,
     an_old_image,
     a_clock_in_doubt,
     a_restore,

@@ -176,6 +176,9 @@ def hosts_keep_their_terms(host: Machine) -> None:
         spared = re.findall("--spare (?:untracked-)?(.*)", (host.etc / "lists/nftables.env").read_text())
         return re.findall(r'for="(\w+)"', action)[0], "".join(spared)[:12]
 
+    assert terms() == ("14d", "replies,ssh:")
+    settings = host.etc / "lists/nftables.env"  # as 0.9.0 has left such a host
+    settings.write_text(re.sub(r" ?--spare [^\s\"']+", "", settings.read_text()))
     assert terms() == ("14d", "")
     assert terms("--for", "auto") == terms() == ("auto", "replies,ssh:")
     assert terms("--for", "2h") == terms() == ("2h", "replies,ssh:")

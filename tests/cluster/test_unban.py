@@ -209,20 +209,15 @@ def a_host_is_bounded(member: Member) -> None:
     assert set(re.findall(r'"(.*)"', said)) == {"twin", "new", "line"}, said
 
 
-def an_older_member_still_gets_bans(host: Host) -> None:
-    taken: list[tuple[str, bytes]] = []
-
+def an_older_member_is_named(host: Host) -> None:
     class Older(http.server.BaseHTTPRequestHandler):
         """Answers as 0.3.0 does."""
 
         def do_POST(self) -> None:
-            lines = self.rfile.read(int(self.headers["Content-Length"]))
-            code, answer = 400 if "auto" in self.path else 422, b'{"error": "BAD_VALUE", "detail": "no"}'
+            self.rfile.read(int(self.headers["Content-Length"]))
+            code, answer = 422, b'{"error": "BAD_VALUE", "detail": "jails: there is no such argument"}'
             if "/unbans" in self.path:
-                code, answer = 404, b'{"error": "NOT_FOUND", "detail": "no"}'
-            elif re.search(r"\?for=\d+&ipv6=\d+$", self.path):
-                taken.append((self.path, lines))
-                code, answer = 200, b'{"accepted": 1, "reasons": {}}'
+                code, answer = 404, b'{"error": "NOT_FOUND", "detail": "there is no such path"}'
             self.send_response(code)
             self.send_header("Content-Type", "application/json")
             self.send_header("Content-Length", str(len(answer)))
@@ -235,11 +230,9 @@ def an_older_member_still_gets_bans(host: Host) -> None:
     with http.server.HTTPServer(("127.0.0.1", 0), Older) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         host.url = f"http://127.0.0.1:{server.server_port}"
-        assert "older release" in host.report("--for", "auto", "--jail", "sshd", "192.0.2.9").stderr
-        assert "older release" in host.report("--jail", "sshd", "192.0.2.9").stderr
-        assert "older release" in unban(host, "192.0.2.9", expect=1)
+        assert "older release, upgrade it" in unban(host, "192.0.2.9", expect=1)
+        assert "older release, upgrade it" in host.report("--jail", "sshd", "192.0.2.9", expect=1).stderr
         server.shutdown()
-    assert len(taken) == 2 and "for=3600&" in taken[0][0] and taken[0][1].count(b"\t") == 1, taken
 
 
 def an_unban_needs_no_group() -> None:
@@ -313,7 +306,7 @@ def main() -> None:
         spools_undo_nothing(web, mail)
         the_action_reports_addresses_and_lifts_by_hand(web)
         a_host_is_bounded(member)
-        an_older_member_still_gets_bans(web)
+        an_older_member_is_named(web)
     an_unban_needs_no_group()
     if skips.can_try("a late end", clocks.no_library()):
         an_unban_does_not_wait_for_a_late_end()

@@ -22,7 +22,7 @@ class Group(Cluster):
             "the members know each other's releases",
         )
         said = [self.run("member", "propose", member.directory, "rules", str(rules)) for member in self.members[:3]]
-        assert all("verifies" in words and f"  {rules}: " in words for words in said), said
+        assert all(f"  {rules}: " in words for words in said), said
         in_epoch(self, self.members, epoch)
         self.members[0].ask(title=f"Under rules {rules}?", hypotheses=["yes", "no"], mode="pool")
 

@@ -1,9 +1,10 @@
-"""A group of a released version is upgraded one member at a time, under load: old and new members stand together,
+"""A group of the last release is upgraded one member at a time, under load: old and new members stand together,
 nobody is convicted or cut off, every lane moves, one member takes the way back, and the group goes on by the newest
 rules once all are new. Nothing that was acknowledged is lost.
 
 CREDIMUS_OLD names the released program (docs/develop/TESTING.md says how to make it); without it there is nothing to
-test."""
+test. With the argument `refused`, it is an older one, whose running group must be refused, and start once it is
+stopped."""
 
 import http.client
 import os
@@ -82,18 +83,13 @@ def replace(cluster: Mixed, member: Member, loads: list[Load], number: int) -> N
     )
     for other in cluster.members:
         for peer in other.status()["peers"]:
-            assert peer.get("address", "") is not None or peer["member"] not in cluster.new, peer
-            knows_versions = {other.number, peer["member"]} <= cluster.new or other.status().get("rules", 1) >= 5
-            assert bool(peer.get("version")) == knows_versions, peer
+            assert peer["address"] and peer["version"], peer
 
 
 def goes_back(cluster: Mixed, member: Member) -> None:
-    """As docs/operate/operations.md says, with a snapshot and a large batch in the ledger. The old release restores
-    it into
-    a copy, since under rules 1 the member's lane would stay closed."""
+    """The last release restores a backup with a snapshot and a large batch, and checks it."""
     question = member.ask(title="Large?", hypotheses=["a", "b"], mode="pool", cap=1000, decide_at=10000)
-    reports = 3000 if member.status()["rules"] > 1 else 700
-    member.tell_lines(({"question": question, "observation": f"{i:0100}", "llr": "0"} for i in range(reports)), "final")
+    member.tell_lines(({"question": question, "observation": f"{i:0100}", "llr": "0"} for i in range(3000)), "final")
     height = member.status()["height"]
     cluster.wait_until(lambda: member.status()["snapshot_height"] > height, "there is a snapshot", 600)
     backup, copy = Path(cluster.directory, "backup"), Path(cluster.directory, "copy")
@@ -105,9 +101,30 @@ def goes_back(cluster: Mixed, member: Member) -> None:
     subprocess.run([OLD, "log", "--check", copy], check=True)
 
 
+def an_older_group_stops_first() -> None:
+    with Mixed(4) as cluster:
+        first = cluster.members[0]
+        question = first.ask(title="Is it old?", hypotheses=["a", "b"], mode="pool")
+        cluster.wait_until(lambda: all(m.show(question) for m in cluster.members), "every member knows the question")
+        first.kill(signal.SIGTERM)
+        cluster.new.add(first.number)
+        first.start()
+        cluster.wait_until(lambda: all(peer["trouble"] == "older" for peer in first.status()["peers"]), "refusals")
+        assert "is refused: upgrade it" in cluster.run("status", first.directory) and "(upgrade it)" in log_of(first)
+        for member in cluster.members[1:]:
+            member.kill(signal.SIGTERM)
+            cluster.new.add(member.number)
+        for member in cluster.members[1:]:
+            member.start()
+        first.post("/v1/evidence?ack=final", {"question": question, "observation": "o", "llr": "1"})
+
+
 def main() -> None:
     if not os.access(OLD, os.X_OK):
         skips.skip("CREDIMUS_OLD is not set")
+    if sys.argv[1:] == ["refused"]:
+        an_older_group_stops_first()
+        return
     with Mixed(4) as cluster:
         question = cluster.members[0].ask(
             title="Who is new?", hypotheses=["a", "b"], mode="pool", cap=1000, decide_at=10000

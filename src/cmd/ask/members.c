@@ -130,9 +130,7 @@ static void members_print_clock(const json_t *members, const json_t *clock) {
     (void)putchar('\n');
 }
 
-/* A member on an earlier release has neither counts nor clocks. */
 static void members_print_conduct(const json_t *answer, const json_t *members) {
-    if (json_object_get(answer, "challenges") == NULL) return;
     (void)puts("\nNow and then, each member is challenged to show that it holds the log and computes correctly.");
     (void)printf("%-*s  %6s  %6s  %6s  %s\n", NAME_COLUMNS, "CHALLENGES", "RIGHT", "WRONG", "MISSED", "SIGNED CLOCK");
     for (size_t i = 0; i < json_array_size(members); i++) {

@@ -8,7 +8,6 @@
 
 enum { PROMISE_NAMED_MAX = 12, PROMISE_TEXT_BYTES = 512 };
 
-/* A member of release 0.8 gives no sum. */
 static void promise_view_print_textbook(const json_t *belief) {
     char text[PROMISE_TEXT_BYTES];
     const json_t *posterior =

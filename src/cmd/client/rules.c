@@ -1,4 +1,3 @@
-/* Replies from the first release don't mention rules, and are read as rules 1. */
 #include "cmd/client/rules.h"
 
 #include <stdio.h>
@@ -8,15 +7,6 @@
 #include "cmd/terminal/screen.h"
 
 enum { TEXT_BYTES = 256, NAMED_MAX = 8 };
-/* The last rules whose certificates an earlier release can't check. */
-enum { RULES_LAST_FOR_VERIFIERS = RULES_WITNESSES };
-
-static json_int_t rules_in(const json_t *object, const char *field) {
-    const json_t *rules = json_object_get(object, field);
-    return rules == NULL ? RULES_FIRST : json_integer_value(rules);
-}
-
-json_int_t rules_known_of(const json_t *member) { return rules_in(member, "rules_known"); }
 
 /* Prints how many members support exactly this version, and the first few names. */
 static size_t print_who(const json_t *members, json_int_t newest) {
@@ -24,7 +14,7 @@ static size_t print_who(const json_t *members, json_int_t newest) {
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(members); i++) {
         const json_t *member = json_array_get(members, i);
-        if (rules_known_of(member) != newest) continue;
+        if (reply_whole(member, "rules_known") != newest) continue;
         if (count++ < NAMED_MAX)
             (void)printf("%s%s", count > 1 ? ", " : "",
                          screen_cleaned(reply_text(member, "name", "?"), text, sizeof text));
@@ -37,14 +27,14 @@ static size_t print_who(const json_t *members, json_int_t newest) {
 static json_int_t next_below(const json_t *members, json_int_t below) {
     json_int_t most = -1;
     for (size_t i = 0; i < json_array_size(members); i++) {
-        json_int_t newest = rules_known_of(json_array_get(members, i));
+        json_int_t newest = reply_whole(json_array_get(members, i), "rules_known");
         if (newest < below && newest > most) most = newest;
     }
     return most;
 }
 
 void rules_print(const json_t *group, const json_t *members) {
-    (void)printf("rules %lld", (long long)rules_in(group, "rules"));
+    (void)printf("rules %lld", reply_whole(group, "rules"));
     json_int_t newest = next_below(members, (json_int_t)UINT32_MAX + 1);
     if (newest > 0 && next_below(members, newest) < 0) {
         (void)printf("; all support rules up to %lld\n", (long long)newest);
@@ -86,13 +76,9 @@ static const char *const rules_changes[RULES_NEWEST + 1] = {
 };
 
 void rules_print_move(const json_t *group, json_int_t rules) {
-    json_int_t now = rules_in(group, "rules");
+    json_int_t now = reply_whole(group, "rules");
     if (now < RULES_FIRST || rules <= now) return;
     (void)printf("\nMoving from rules %lld to %lld can't be undone. It changes:\n", (long long)now, (long long)rules);
     for (json_int_t next = now + 1; next <= rules && next <= RULES_NEWEST; next++)
         (void)printf("  %lld: %s\n", (long long)next, rules_changes[next]);
-    if (now >= RULES_LAST_FOR_VERIFIERS) return;
-    (void)printf(
-        "Upgrade whatever verifies this group's certificates first: a release without rules %lld refuses the new ones.\n",
-        (long long)(rules < RULES_LAST_FOR_VERIFIERS ? rules : RULES_LAST_FOR_VERIFIERS));
 }

@@ -4,9 +4,6 @@
 
 #include <jansson.h>
 
-/* The newest rules that a member supports, from its own status or a peer's; 0 if unknown. */
-json_int_t rules_known_of(const json_t *member);
-
 /* Prints the rules in use and who supports which. `group` has "rules"; each of `members` has "name" and
  * "rules_known". */
 void rules_print(const json_t *group, const json_t *members);

@@ -141,30 +141,17 @@ static json_t *run_note_json(const struct run_note *note, const struct run_resul
     return json;
 }
 
-/* False if the member has refused it. */
-static bool run_note_call(struct client *client, const char *topic, const json_t *json) {
+/* A note that is lost does not fail the run. */
+static void run_note_call(struct client *client, const char *topic, const json_t *json) {
     char path[RUN_NOTE_PATH_BYTES];
     struct config_detail detail;
     struct reply reply = {0};
     char *body = json_dumps(json, JSON_COMPACT);
     CHECK(body != NULL);
     run_note_path(topic, path);
-    bool is_refused =
-        client_call(client, path, slice_of_text(body), "application/json", &reply, &detail) == STATUS_OK &&
-        reply.status >= 400;
-    reply_free(&reply);
+    if (client_call(client, path, slice_of_text(body), "application/json", &reply, &detail) == STATUS_OK)
+        reply_free(&reply);
     free(body);
-    return !is_refused;
-}
-
-/* Release 0.4 knows less of a set, and 0.3 no lists at all. False if nothing is left to drop. */
-static bool run_note_drop_newest(json_t *json) {
-    const json_t *lists = json_object_get(json, "lists");
-    bool has_dropped = json_object_del(json, "support") == 0;
-    has_dropped |= json_object_del(json, "worked") == 0;
-    for (size_t i = 0; i < json_array_size(lists); i++)
-        has_dropped |= json_object_del(json_array_get(lists, i), "notice") == 0;
-    return has_dropped || json_object_del(json, "lists") == 0;
 }
 
 void run_note_post(const struct broker *broker, const struct run_note *note, int code) {
@@ -175,7 +162,7 @@ void run_note_post(const struct broker *broker, const struct run_note *note, int
         return;
     json_t *json = run_note_json(note, &result, code);
     client_set_timeout(broker->client, RUN_NOTE_PATIENCE_S);
-    while (!run_note_call(broker->client, note->topic, json) && run_note_drop_newest(json)) continue;
+    run_note_call(broker->client, note->topic, json);
     client_set_timeout(broker->client, RUN_NOTE_USUAL_PATIENCE_S);
     json_decref(json);
 }

@@ -24,8 +24,7 @@ static struct reply inquiry_post(struct ban_inquiry *inquiry, struct slice lines
     if (inquiry->failure != STATUS_OK) return (struct reply){0};
     inquiry->member = INQUIRY_ANSWERS;
     if (reply.status == 200) return reply;
-    inquiry->member =
-        strcmp(reply_error(&reply), status_name(STATUS_NOT_FOUND)) == 0 ? INQUIRY_OLDER : INQUIRY_REFUSES;
+    inquiry->member = INQUIRY_REFUSES;
     config_detail_set(&inquiry->trouble, "%s", reply_detail(&reply));
     reply_free(&reply);
     return (struct reply){0};
@@ -92,10 +91,7 @@ int inquiry_ask(struct ban_inquiry *inquiry, struct slice lines, json_t **ret_an
     struct reply reply = inquiry->member == INQUIRY_ANSWERS ? inquiry_post(inquiry, lines) : (struct reply){0};
     const char *failure = inquiry->host != NULL ? this_host_failure(inquiry->host) : "";
     if (inquiry->is_limited && inquiry->member != INQUIRY_ANSWERS && failure != NULL)
-        return command_refuse(inquiry->invocation, status_name(STATUS_UNAVAILABLE), "%s%s%s",
-                              inquiry->member == INQUIRY_OLDER
-                                  ? "the member runs an earlier release, which can't tell"
-                                  : inquiry->trouble.text,
+        return command_refuse(inquiry->invocation, status_name(STATUS_UNAVAILABLE), "%s%s%s", inquiry->trouble.text,
                               *failure != '\0' ? "; and on this host, " : "", failure);
     json_t *answers = json_array();
     while (lines.bytes > 0) {
@@ -116,9 +112,7 @@ int inquiry_ask(struct ban_inquiry *inquiry, struct slice lines, json_t **ret_an
 json_t *inquiry_survey(struct ban_inquiry *inquiry, const char *topic) {
     char path[INQUIRY_PATH_BYTES];
     struct reply reply;
-    if (inquiry->member == INQUIRY_AWAY || inquiry->member == INQUIRY_OLDER ||
-        !topic_name_valid(slice_of_text(topic)))
-        return NULL;
+    if (inquiry->member == INQUIRY_AWAY || !topic_name_valid(slice_of_text(topic))) return NULL;
     (void)snprintf(path, sizeof path, "/v1/topics/%s/bans?limit=%d", topic, INQUIRY_NEWEST);
     if (client_call(inquiry->client, path, slice_of(NULL, 0), NULL, &reply, &inquiry->trouble) != STATUS_OK) {
         inquiry->member = INQUIRY_AWAY;

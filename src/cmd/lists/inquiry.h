@@ -1,5 +1,5 @@
 /* `status`, `lookup` and `why` must tell what the owner's hosts block also when the usual answer can't be had: a host's token may not
- * read the group's reports, a member of 0.3.0 knows no bans, and the member may be away. An **inquiry** finds out who can answer,
+ * read the group's reports, and the member may be away. An **inquiry** finds out who can answer,
  * and asks both the member and, on a host, the follower's state. Answers are those of GET /v1/topics/{topic}/bans. */
 #ifndef CMD_INQUIRY_H
 #define CMD_INQUIRY_H
@@ -7,7 +7,7 @@
 #include "cmd/client/client.h"
 #include "cmd/lists/this_host.h"
 
-enum inquiry_member { INQUIRY_ANSWERS, INQUIRY_OLDER, INQUIRY_REFUSES, INQUIRY_AWAY };
+enum inquiry_member { INQUIRY_ANSWERS, INQUIRY_REFUSES, INQUIRY_AWAY };
 
 struct ban_inquiry {
     const struct invocation *invocation;

@@ -141,21 +141,13 @@ static void inquiry_print_sparing(const json_t *spared) {
 
 void inquiry_print_gap(FILE *out, const struct ban_inquiry *inquiry) {
     char text[INQUIRY_TEXT_BYTES];
-    bool is_missed = inquiry->host != NULL || inquiry->has_hosts ||
-                     (inquiry->invocation->is_local && inquiry->member == INQUIRY_OLDER);
+    bool is_missed = inquiry->host != NULL || inquiry->has_hosts;
     if (inquiry->member == INQUIRY_ANSWERS || !is_missed) return;
     (void)fflush(stdout);
-    if (inquiry->member == INQUIRY_OLDER)
-        (void)fputs(
-            "The member runs an earlier release, which can't tell who banned or until when, and has no `unban`. "
-            "Upgrade it.\n",
-            out);
-    else
-        (void)fprintf(out, "The member %s, so %s: %s\n",
-                      inquiry->member == INQUIRY_AWAY ? "does not answer" : "refuses",
-                      inquiry->host != NULL ? "this is from this host's own copy, without hosts and jails"
-                                            : "what its hosts block is not known",
-                      screen_cleaned(inquiry->trouble.text, text, sizeof text));
+    (void)fprintf(out, "The member %s, so %s: %s\n", inquiry->member == INQUIRY_AWAY ? "does not answer" : "refuses",
+                  inquiry->host != NULL ? "this is from this host's own copy, without hosts and jails"
+                                        : "what its hosts block is not known",
+                  screen_cleaned(inquiry->trouble.text, text, sizeof text));
 }
 
 bool inquiry_has_news(const json_t *answer) {

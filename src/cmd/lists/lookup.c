@@ -56,8 +56,7 @@ static void lookup_print_standing(const json_t *found) {
                      screen_cleaned(reply_text(left_out, "detail", "?"), text, sizeof text));
 }
 
-/* `found` is the group's part, and `answer` that of the hosts; one of them may be NULL. Released arguments get further columns only
- * where the hosts have something to add. */
+/* `found` is the group's part, and `answer` that of the hosts; one of them may be NULL. */
 static void lookup_print(const struct ban_inquiry *inquiry, json_t *found, json_t *answer) {
     char text[SUBJECT_BYTES_MAX + 1];
     json_t *line = found != NULL ? found : answer;
@@ -68,8 +67,7 @@ static void lookup_print(const struct ban_inquiry *inquiry, json_t *found, json_
     }
     (void)fputs(screen_cleaned(reply_text(line, "subject", "?"), text, sizeof text), stdout);
     if (found != NULL) lookup_print_standing(found);
-    if (found == NULL || inquiry->invocation->is_local || inquiry_has_news(answer))
-        inquiry_print_columns(inquiry, answer);
+    inquiry_print_columns(inquiry, answer);
     (void)printf("\n");
 }
 

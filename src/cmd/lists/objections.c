@@ -53,21 +53,15 @@ static int objections_fetch(struct client *client, const char *topic, json_t **r
     return COMMAND_DONE;
 }
 
-/* A member of 0.3.0 has no such route. */
 static int objections_fetch_own(struct client *client, const char *topic, json_t *answer) {
-    enum { HTTP_NOT_FOUND = 404 };
     char path[128];
-    struct config_detail detail;
     struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/topics/%s/unblocks", topic);
-    enum status status = client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail);
-    if (status != STATUS_OK) return command_refuse(client_owner(client), status_name(status), "%s", detail.text);
-    int code = reply.status / 100 == 2 || reply.status == HTTP_NOT_FOUND
-                   ? COMMAND_DONE
-                   : client_refuse(client_owner(client), &reply);
+    int code = client_get(client, path, &reply);
+    if (code != COMMAND_DONE) return code;
     (void)json_object_set(answer, "unblocks", json_object_get(reply.json, "unblocks"));
     reply_free(&reply);
-    return code;
+    return COMMAND_DONE;
 }
 
 /* Without tabs, so that programs tell these lines from the others. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/rules.h"
 #include "cmd/terminal/screen.h"
 
 enum { UNAPPLIED_RELEASE_MS = 4000, UNAPPLIED_PAUSE_MS_MIN = 20, UNAPPLIED_PAUSE_MS_MAX = 320 };
@@ -17,8 +18,7 @@ static const struct unapplied_state {
     {"unknown", false, "the member can't tell, since it no longer answers"},
     {"silent", false, "is not in touch with the member. Run `credimus status` there, or remove it if it is retired"},
     {"keeps", false, "keeps entries that the member has forgotten. See `credimus status`"},
-    {"older", true,
-     "runs an older release, and waits for a new list. Upgrade it, or use `credimus unblock` on the member"},
+    {"older", false, "runs a release before " OLDEST_PEER_RELEASE "; upgrade it"},
     {NULL, true, "has not applied the latest changes. Run `credimus status` there"},
 };
 
@@ -38,7 +38,7 @@ static bool unapplied_pause(uint64_t until_ms, unsigned *pause_ms) {
     return true;
 }
 
-/* A field of the member's answer: null if its release lacks that, and NULL if it has failed. */
+/* A field of the member's answer: null if it is refused, and NULL if it has failed. */
 static json_t *unapplied_ask(struct client *client, const char *path, struct slice body, const char *field) {
     struct config_detail detail;
     struct reply reply;
@@ -50,9 +50,8 @@ static json_t *unapplied_ask(struct client *client, const char *path, struct sli
     return value;
 }
 
-/* A question that fails leaves the last answer standing. The state "older" is about the last lift, and says nothing of an override. */
-json_t *unapplied_await(struct client *client, const char *topic, struct slice lines, enum unapplied_word word,
-                        uint64_t wait_ms) {
+/* A question that fails leaves the last answer standing. */
+json_t *unapplied_await(struct client *client, const char *topic, struct slice lines, uint64_t wait_ms) {
     char path[128];
     uint64_t until_ms = client_now_ms() + wait_ms;
     unsigned pause_ms = 0;
@@ -63,13 +62,8 @@ json_t *unapplied_await(struct client *client, const char *topic, struct slice l
         if (newer != NULL) json_decref(hosts);
         if (newer != NULL) hosts = newer;
         may_follow = hosts == NULL;
-        for (size_t i = json_array_size(hosts); i-- > 0;) {
-            const json_t *host = json_array_get(hosts, i);
-            if (word == UNAPPLIED_OVERRIDE && strcmp(reply_text(host, "state", ""), "older") == 0)
-                (void)json_array_remove(hosts, i);
-            else
-                may_follow |= unapplied_state_of(host)->may_pass;
-        }
+        for (size_t i = 0; i < json_array_size(hosts); i++)
+            may_follow |= unapplied_state_of(json_array_get(hosts, i))->may_pass;
     }
     if (hosts == NULL) return json_pack("[{s:s, s:s}]", "host", "any host", "state", "unknown");
     return json_is_array(hosts) ? hosts : NULL;

@@ -7,13 +7,8 @@
 
 #include "client/connection.h"
 
-/* What frees a subject. An override is an objection or an entry of the allow list. */
-enum unapplied_word { UNAPPLIED_LIFT, UNAPPLIED_OVERRIDE };
-
-/* Waits so long for the hosts to free these subjects, and returns the array of those that have not. NULL if the member's
- * release can't tell. */
-json_t *unapplied_await(struct client *client, const char *topic, struct slice lines, enum unapplied_word word,
-                        uint64_t wait_ms);
+/* Waits so long for the hosts to free these subjects, and returns the array of those that have not. NULL if the member refuses. */
+json_t *unapplied_await(struct client *client, const char *topic, struct slice lines, uint64_t wait_ms);
 /* A sentence for each host of such an array, which begins with `before` and its name. NULL is ignored. */
 void unapplied_print(FILE *stream, const json_t *hosts, const char *before);
 

@@ -32,7 +32,7 @@ struct unblocking {
     struct reply topic;
     json_t *before; /* the subject, looked up */
     json_t *after;
-    json_t *own;    /* what the member says of its own hosts; NULL: it is of 0.3.0 */
+    json_t *own;    /* what the member says of its own hosts */
     long long kept; /* by hosts, before an undo */
     json_t *inside; /* a page of the entries that stay listed in a network; NULL: unknown, or there is none */
     bool is_beyond_budget;
@@ -50,22 +50,18 @@ static bool unblock_reaches_below(const struct unblocking *run) {
 /* The owner's hosts. */
 
 static int unblock_tell_hosts(struct unblocking *run) {
-    enum { HTTP_NOT_FOUND = 404 };
     char path[160];
-    struct config_detail detail;
     struct reply reply;
     const char *subject = reply_text(run->before, "subject", "");
     (void)snprintf(path, sizeof path, "/v1/topics/%s/unblocks?undo=%s&below=%s", run->name,
                    option_given(run->invocation, OPTION_UNDO) ? "true" : "false",
                    unblock_reaches_below(run) ? "true" : "false");
     if (option_given(run->invocation, OPTION_UNDO)) run->kept = unapplied_count_kept(run->client);
-    enum status status = client_call(run->client, path, slice_of_text(subject), "text/plain", &reply, &detail);
-    if (status != STATUS_OK) return command_refuse(run->invocation, status_name(status), "%s", detail.text);
-    int code = reply.status / 100 == 2 || reply.status == HTTP_NOT_FOUND ? COMMAND_DONE
-                                                                         : client_refuse(run->invocation, &reply);
-    if (reply.status / 100 == 2) run->own = json_incref(reply.json);
+    int code = client_demand(run->client, path, slice_of_text(subject), "text/plain", &reply);
+    if (code != COMMAND_DONE) return code;
+    run->own = json_incref(reply.json);
     reply_free(&reply);
-    if (code != COMMAND_DONE || strcmp(reply_text(run->own, "subject", subject), subject) == 0) return code;
+    if (strcmp(reply_text(run->own, "subject", subject), subject) == 0) return COMMAND_DONE;
     json_decref(run->before);
     run->before = NULL;
     return found_look_up_text(run->client, run->name, reply_text(run->own, "subject", ""), &run->before);
@@ -87,10 +83,6 @@ static void unblock_print_hosts(const struct unblocking *run) {
         stderr,
         "credimus unblock: your own hosts let %s through from now on, whoever lists it, and even if it is banned again.\n",
         subject);
-    if (unblock_own_is(run, "has_old_hosts"))
-        (void)fputs(
-            "  But hosts that run 0.3.0 block it until they get a list without it; `credimus status` names them.\n",
-            stderr);
     if (unblock_own_is(run, "banned"))
         (void)fputs("  If only today's ban was a mistake, take this back with --undo, and run `credimus unban`.\n",
                     stderr);
@@ -107,8 +99,8 @@ static void unblock_await_hosts(const struct unblocking *run) {
     enum { UNBLOCK_WAIT_MS = 5000 };
     if (!unblock_own_is(run, "has_hosts") || option_given(run->invocation, OPTION_UNDO)) return;
     client_set_timeout(run->client, UNBLOCK_WAIT_MS / 1000);
-    json_t *hosts = unapplied_await(run->client, run->name, slice_of_text(reply_text(run->own, "subject", "")),
-                                    UNAPPLIED_OVERRIDE, UNBLOCK_WAIT_MS);
+    json_t *hosts =
+        unapplied_await(run->client, run->name, slice_of_text(reply_text(run->own, "subject", "")), UNBLOCK_WAIT_MS);
     unapplied_print(stderr, hosts, "credimus unblock: it may be STILL DROPPED on ");
     json_decref(hosts);
 }
@@ -149,7 +141,7 @@ static int unblock_check_undo(struct unblocking *run) {
     reply_free(&reply);
     if (has_objection || unblock_own_is(run, "stood")) return COMMAND_DONE;
     /* The member had forgotten it, so there is nothing to retract either. */
-    if (run->own != NULL && unapplied_await_release(run->client, run->kept)) {
+    if (unapplied_await_release(run->client, run->kept)) {
         MUST(json_object_set_new(run->own, "stood", json_true()));
         return COMMAND_DONE;
     }
@@ -222,7 +214,7 @@ static int unblock_read_rules(struct unblocking *run) {
     return COMMAND_DONE;
 }
 
-/* An objection to a network holds back nothing that is listed by itself. A member of 0.4.0 refuses the question. */
+/* An objection to a network holds back nothing that is listed by itself. */
 static void unblock_look_inside(struct unblocking *run) {
     char escaped[3 * PREFIX_TEXT_BYTES], path[256];
     const char *subject = reply_text(run->after, "subject", "");
@@ -315,7 +307,7 @@ static void unblock_print(const struct unblocking *run, enum unblock_result resu
     if (run->inside != NULL) unblock_print_inside(run->inside);
     if (result >= UNBLOCK_OVERRULED)
         (void)puts(
-            unblock_own_is(run, "has_hosts") && !unblock_own_is(run, "has_old_hosts")
+            unblock_own_is(run, "has_hosts")
                 ? "Your own hosts let it through all the same. To keep it out of other lists of yours, put it into a file for --allow."
                 : "To keep it out of your own lists, put it into a file for --allow.");
 }

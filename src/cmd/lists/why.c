@@ -192,18 +192,14 @@ static int why_find(const struct invocation *invocation, struct client *client, 
     return code;
 }
 
-/* With released arguments, the group's part stays first wherever it tells the truth about the hosts. */
+/* What the hosts do comes first. */
 static void why_print_both(const struct ban_inquiry *inquiry, const json_t *answer, const struct why_view *view) {
-    const json_t *hosts = json_object_get(answer, "hosts");
-    bool is_known = (inquiry->has_hosts && hosts != NULL) || json_object_get(answer, "this_host") != NULL;
-    bool is_blocked = json_is_true(json_object_get(hosts, "blocked"));
-    bool leads = is_known && (inquiry->invocation->is_local || is_blocked != found_is(answer, "listed"));
-    if (leads) inquiry_print_account(inquiry, answer);
-    if (leads) (void)putchar('\n');
+    if ((inquiry->has_hosts && json_object_get(answer, "hosts") != NULL) || inquiry_has_news(answer) ||
+        json_object_get(answer, "this_host") != NULL || json_object_get(answer, "unapplied") != NULL) {
+        inquiry_print_account(inquiry, answer);
+        (void)putchar('\n');
+    }
     why_print_subject(answer, view);
-    if (leads || !(inquiry_has_news(answer) || json_object_get(answer, "unapplied") != NULL)) return;
-    (void)putchar('\n');
-    inquiry_print_account(inquiry, answer);
 }
 
 static int why_print(const struct ban_inquiry *inquiry, const json_t *answer) {
@@ -246,7 +242,7 @@ static int why_ask_hosts(struct ban_inquiry *inquiry, json_t **answer) {
     int code = inquiry_ask(inquiry, asked, &answers);
     if (code == COMMAND_DONE && json_object_get(json_array_get(answers, 0), "unapplied") != NULL) {
         json_decref(answers);
-        json_decref(unapplied_await(inquiry->client, inquiry->topic, asked, UNAPPLIED_LIFT, WHY_HOSTS_WAIT_MS));
+        json_decref(unapplied_await(inquiry->client, inquiry->topic, asked, WHY_HOSTS_WAIT_MS));
         code = inquiry_ask(inquiry, asked, &answers);
     }
     if (code != COMMAND_DONE) return code;

@@ -11,10 +11,10 @@ static void print_known(FILE *out, const struct causes_witness *witnesses, size_
     char line[REMEDIES_LINE_BYTES];
     bool is_any = false;
     for (size_t i = 0; i < count; i++) {
-        if (!remedies_is_named(witnesses[i].status, remedy->cause)) continue;
+        const json_t *cause = remedies_find_cause(witnesses[i].status, remedy->cause);
+        if (cause == NULL) continue;
         if (!is_any) (void)fprintf(out, "  %s\n", remedy->title);
         is_any = true;
-        const json_t *cause = remedies_find_cause(witnesses[i].status, remedy->cause);
         (void)fprintf(out, "    %s\n", remedies_describe(witnesses[i].name, cause, remedy->members, line));
     }
     if (is_any) (void)fprintf(out, "    -> %s\n", remedy->way_out);

@@ -181,14 +181,14 @@ static void health_look_at_services(const char *root, struct health_facts *facts
 
 /* The member. */
 
-/* NULL if there is no good answer. Then `call` says why, unless an earlier release merely lacks the route. */
+/* NULL if there is no good answer. Then `call` says why. */
 static json_t *health_ask(struct client *client, const char *path, bool is_of_host, struct health_facts *facts) {
     struct reply reply = {0};
     if (facts->call.has_failed) return NULL;
     client_set_timeout(client, HEALTH_TIMEOUT_S);
     bool is_answered = client_call(client, path, slice_of(NULL, 0), NULL, &reply, &facts->call.why) == STATUS_OK;
     json_t *answer = is_answered && reply.status == 200 ? json_incref(reply.json) : NULL;
-    facts->call.has_failed = answer == NULL && reply.status != 404;
+    facts->call.has_failed = answer == NULL;
     facts->call.is_refused = reply.status == 401 || reply.status == 403;
     facts->call.is_of_host = is_of_host;
     if (is_answered) config_detail_set(&facts->call.why, "%s", reply_detail(&reply));

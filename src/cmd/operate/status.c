@@ -78,7 +78,6 @@ static void print_partition(const json_t *status) {
     if (json_is_true(json_object_get(status, "enhanced"))) (void)printf("  enhanced monitoring\n");
 }
 
-/* Earlier releases don't say. */
 static void status_print_room(const json_t *room) {
     char name[NAME_BYTES];
     const json_t *members = json_object_get(room, "members"), *most = json_array_get(members, 0);
@@ -106,17 +105,15 @@ static void status_print_list(const json_t *list, bool is_alone) {
 
 static bool status_is_list(const json_t *topic) { return strcmp(reply_text(topic, "kind", "list"), "list") == 0; }
 
-/* With released arguments, the group's count stays first wherever it is that of the hosts too. */
+/* What the hosts block comes first, since that is what the owner lives with. */
 static void status_print_lists(const struct ban_inquiry *inquiry, const json_t *status, const json_t *topics) {
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(topics); i++) {
         const json_t *list = json_array_get(topics, i);
         const json_t *survey = json_object_get(json_object_get(status, "blocking"), reply_text(list, "topic", ""));
-        bool leads = inquiry->invocation->is_local || reply_whole(survey, "blocked") != reply_whole(list, "listed");
         if (!status_is_list(list) || purpose_is_idle_list(status, list)) continue;
-        if (survey != NULL && leads) inquiry_print_survey(inquiry, survey);
+        if (survey != NULL) inquiry_print_survey(inquiry, survey);
         status_print_list(list, reply_whole(status, "heads") == 1);
-        if (survey != NULL && !leads) inquiry_print_survey(inquiry, survey);
         count++;
     }
     if (count > 0) (void)putchar('\n');
@@ -163,7 +160,6 @@ static void status_print_work(const json_t *status) {
             waiting == 1 ? "" : "es");
 }
 
-/* Releases before 0.2.0 don't say. */
 static const char *status_version(const json_t *member, char ret_text[NAME_BYTES]) {
     return screen_cleaned(reply_text(member, "version", "?"), ret_text, NAME_BYTES);
 }
@@ -248,7 +244,6 @@ static void print_peers(const json_t *status) {
     }
 }
 
-/* Earlier releases don't say. */
 static void status_print_awaited(const json_t *status) {
     const json_t *all = json_object_get(status, "awaiting_vote");
     char text[AWAITED_TEXT_BYTES];
@@ -264,7 +259,7 @@ static void status_print_awaited(const json_t *status) {
     }
 }
 
-/* Adds these fields of another answer. Earlier releases have no such route. */
+/* Adds these fields of another answer. */
 static void status_add_answer(struct client *client, const char *path, const char *const fields[], json_t *status) {
     json_t *answer = client_peek(client, path);
     for (; *fields != NULL && answer != NULL; fields++)
@@ -340,7 +335,7 @@ static bool status_print_head(const struct ban_inquiry *inquiry, json_t *status,
     return !is_brief;
 }
 
-/* Earlier releases and rules have no topics. A member that was silent a moment ago is judged again. */
+/* Older rules have no topics. A member that was silent a moment ago is judged again. */
 static int status_show_member(struct ban_inquiry *inquiry, json_t **troubles) {
     struct client *client = inquiry->client;
     struct reply reply;
@@ -366,7 +361,7 @@ static int status_show_member(struct ban_inquiry *inquiry, json_t **troubles) {
 
 /* All that a host can know. As everywhere, a member that does not answer is a failure. */
 static int status_show_host(struct ban_inquiry *inquiry, json_t *troubles) {
-    static const char *const states[] = {"answers", "older", "refuses", "away"};
+    static const char *const states[] = {"answers", "refuses", "away"};
     json_t *status = json_pack("{s:o, s:s}", "url", command_json_text(client_base(inquiry->client)), "member_state",
                                states[inquiry->member]);
     CHECK(status != NULL);
@@ -380,7 +375,7 @@ static int status_show_host(struct ban_inquiry *inquiry, json_t *troubles) {
         inquiry_print_gap(stdout, inquiry);
     }
     json_decref(status);
-    return inquiry->member == INQUIRY_ANSWERS || inquiry->member == INQUIRY_OLDER ? COMMAND_DONE : COMMAND_REFUSED;
+    return inquiry->member == INQUIRY_ANSWERS ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
 static int status_show_one(const struct invocation *invocation) {
@@ -513,7 +508,8 @@ static void print_rules(const struct cluster *cluster) {
         const json_t *status = cluster->rows[i].reply.json;
         if (status == NULL) continue;
         if (newest == NULL || reply_whole(status, "epoch") > reply_whole(newest, "epoch")) newest = status;
-        json_t *known = json_pack("{s:s, s:I}", "name", cluster->rows[i].name, "rules_known", rules_known_of(status));
+        json_t *known = json_pack("{s:s, s:I}", "name", cluster->rows[i].name, "rules_known",
+                                  (json_int_t)reply_whole(status, "rules_known"));
         CHECK(known != NULL);
         MUST(json_array_append_new(members, known));
     }

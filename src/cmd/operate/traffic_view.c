@@ -126,7 +126,7 @@ static void traffic_drop_hosts(json_t *answer, const char *table, const char *fi
     json_t *rows = json_object_get(answer, table);
     for (size_t i = json_array_size(rows); i-- > 0;) {
         const json_t *row = json_array_get(rows, i);
-        if (strcmp(reply_text(row, "kind", "host"), "host") == 0 && !json_is_false(json_object_get(row, "obeys")) &&
+        if (strcmp(reply_text(row, "kind", "host"), "host") == 0 &&
             json_object_get(names, reply_text(row, field, "")) != NULL)
             (void)json_array_remove(rows, i);
     }
@@ -156,9 +156,6 @@ static void traffic_print_follower(const json_t *follower) {
     if (reply_text(follower, "trouble", NULL) != NULL)
         (void)printf("  it says: %s\n", screen_cleaned(reply_text(follower, "trouble", ""), text, sizeof text));
     if (json_is_true(json_object_get(follower, "stuck"))) (void)puts("  it keeps asking, and gets no further");
-    if (json_is_false(json_object_get(follower, "obeys")))
-        (void)puts(
-            "  it runs 0.3.0, and blocks what the group lists despite this member's allow list and objections");
 }
 
 void traffic_view_print_followers(const json_t *answer, size_t rows) {

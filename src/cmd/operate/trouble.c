@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/rules.h"
 #include "cmd/terminal/screen.h"
 
 /* Each sentence contains the address once. */
@@ -19,6 +20,7 @@ static const struct {
     {"other_key", "the member at %s has an unexpected key: it is a different member, or its key has changed"},
     {"refused", "the member at %s rejects this member's key: its group was founded without it, or has replaced it"},
     {"out_of_scope", "it announces %s, which \"dial_announced\" rules out: if that is right, add it to \"peers\""},
+    {"older", "the member at %s runs a release before " OLDEST_PEER_RELEASE ", and is refused: upgrade it"},
     {"other_group", "the member at %s has a different genesis: compare the fingerprints (credimus group show DIR)"},
 };
 

@@ -246,9 +246,7 @@ static void allow_await_hosts(const struct invocation *invocation, const char *s
     (void)fflush(stdout);
     client_set_timeout(client, ALLOW_WAIT_MS / 1000);
     json_t *topic = client_peek(client, "/v1/topics/" TOPIC_THREATS);
-    json_t *hosts = topic != NULL
-                        ? unapplied_await(client, TOPIC_THREATS, slice_of_text(subject), UNAPPLIED_OVERRIDE, wait_ms)
-                        : NULL;
+    json_t *hosts = topic != NULL ? unapplied_await(client, TOPIC_THREATS, slice_of_text(subject), wait_ms) : NULL;
     if (!invocation->json || isatty(STDERR_FILENO))
         unapplied_print(stderr, hosts, "credimus allow: it may be STILL DROPPED on ");
     json_decref(hosts);

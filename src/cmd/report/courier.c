@@ -236,55 +236,26 @@ static enum status courier_judge_reply(struct courier *courier, struct slice lin
     return reply->status >= 500 ? STATUS_UNAVAILABLE : courier_deny(tally, reply_error(reply));
 }
 
-/* Returns whether a line had a jail. */
-static bool courier_put_without_jails(struct slice lines, struct text *text) {
-    bool has_jails = false;
+static bool courier_has_jails(struct slice lines) {
     while (lines.bytes > 0) {
-        const struct slice line = scan_until(&lines, "\n");
-        struct slice jail = line;
+        struct slice jail = scan_until(&lines, "\n");
         (void)scan_until(&jail, "\t");
         (void)scan_until(&jail, "\t");
-        has_jails |= jail.bytes > 0;
-        text_put(text, line.data, line.bytes - (jail.bytes > 0 ? jail.bytes + 1 : 0));
-        text_put_text(text, "\n");
+        if (jail.bytes > 0) return true;
     }
-    CHECK(!text->failed);
-    return has_jails;
-}
-
-/* A member of 0.3.0 can't lift a ban, so there `auto` stays on its first step. */
-static enum status courier_call_sightings(struct courier *courier, struct slice lines, struct reply *ret_reply) {
-    const struct courier_address *to = &courier->address;
-    struct text plain = {0};
-    char path[160], length[24];
-    bool has_jails = courier_put_without_jails(lines, &plain), is_new = !courier->is_member_old;
-    (void)snprintf(length, sizeof length, "%" PRIu64, to->is_auto ? SIGHTING_STEP_FIRST_S : to->for_s);
-    (void)snprintf(path, sizeof path, "/v1/topics/%s/sightings?for=%s&ipv6=%u%s", to->topic,
-                   to->is_auto && is_new ? "auto" : length, to->ipv6_bits, has_jails && is_new ? "&jails=true" : "");
-    enum status status = client_call(courier->client, path, is_new ? lines : slice_of(plain.data, plain.bytes),
-                                     "text/plain", ret_reply, &courier->tally->trouble);
-    text_free(&plain);
-    bool is_unknown = status == STATUS_OK && (ret_reply->status == 400 || ret_reply->status == 422);
-    courier->is_member_old |= is_unknown && (to->is_auto || has_jails);
-    return status;
+    return false;
 }
 
 static enum status courier_call(struct courier *courier, struct slice lines, struct reply *ret_reply) {
-    char path[96];
-    bool was_old = courier->is_member_old;
-    (void)snprintf(path, sizeof path, "/v1/topics/%s/unbans", courier->address.topic);
-    if (courier->address.is_unban)
-        return client_call(courier->client, path, lines, "text/plain", ret_reply, &courier->tally->trouble);
-    TRY(courier_call_sightings(courier, lines, ret_reply));
-    if (courier->is_member_old == was_old) return STATUS_OK;
-    reply_free(ret_reply);
-    *ret_reply = (struct reply){0};
-    TRY(courier_call_sightings(courier, lines, ret_reply));
-    if (courier->has_told_old || ret_reply->status != 200) return STATUS_OK;
-    courier->has_told_old = true;
-    courier_note(courier, "warning: the member has an older release, which keeps no jail and can't lift a ban",
-                 courier->address.is_auto ? "; every ban lasts an hour until it is upgraded" : "; upgrade it");
-    return STATUS_OK;
+    const struct courier_address *to = &courier->address;
+    char path[160], length[24];
+    (void)snprintf(length, sizeof length, "%" PRIu64, to->for_s);
+    if (to->is_unban)
+        (void)snprintf(path, sizeof path, "/v1/topics/%s/unbans", to->topic);
+    else
+        (void)snprintf(path, sizeof path, "/v1/topics/%s/sightings?for=%s&ipv6=%u%s", to->topic,
+                       to->is_auto ? "auto" : length, to->ipv6_bits, courier_has_jails(lines) ? "&jails=true" : "");
+    return client_call(courier->client, path, lines, "text/plain", ret_reply, &courier->tally->trouble);
 }
 
 /* STATUS_TOO_OFTEN, STATUS_UNAVAILABLE or STATUS_NOT_ALLOWED, with the tally's trouble. The token is then read anew. */
@@ -301,7 +272,6 @@ static enum status courier_post(struct courier *courier, struct slice lines) {
     if (courier->has_spool) spool_note_hang(&courier->spool, client_now_ms() - began_ms >= COURIER_HASTE_MS);
     client_close(courier->client);
     courier->client = NULL;
-    courier->is_member_old = false;
     return status;
 }
 

@@ -51,8 +51,7 @@ struct courier {
     bool is_patient; /* nobody waits for this process, so it sends all that is spooled, however long that takes */
     char jail[SIGHTING_JAIL_BYTES_MAX + 1];
     struct client *client;
-    bool is_member_old; /* it knows neither the ladder nor jails; holds as long as `client` */
-    bool has_told_old, has_told_shortened;
+    bool has_told_shortened;
     struct filter filter;
     bool has_spool;
     struct spool spool;

@@ -95,10 +95,9 @@ static bool unban_await_hosts(const struct courier *courier, json_t *answer) {
         if (!json_is_object(json_object_get(json_array_get(unbans, i), "still")))
             text_format(&freed, "%s\n", reply_text(json_array_get(unbans, i), "subject", ""));
     (void)fflush(stdout);
-    json_t *hosts = freed.bytes > 0
-                        ? unapplied_await(courier->client, courier->address.topic, slice_of(freed.data, freed.bytes),
-                                          UNAPPLIED_LIFT, UNBAN_WAIT_MS)
-                        : NULL;
+    json_t *hosts = freed.bytes > 0 ? unapplied_await(courier->client, courier->address.topic,
+                                                      slice_of(freed.data, freed.bytes), UNBAN_WAIT_MS)
+                                    : NULL;
     text_free(&freed);
     if (hosts != NULL) MUST(json_object_set_new(answer, "unapplied", hosts));
     if (!courier->invocation->json) unapplied_print(stdout, hosts, "It may be STILL DROPPED on ");
@@ -190,10 +189,6 @@ static int unban_send(struct courier *courier, struct slice lines) {
         code = unban_keep(courier, lines, reply_detail(&reply));
     else if (reply.status == 200 && json_is_array(json_object_get(reply.json, "unbans")))
         code = unban_print(courier, lines, reply.json, jailed);
-    else if (reply.status == 404 && strcmp(reply_error(&reply), status_name(STATUS_NOT_FOUND)) == 0)
-        code = command_refuse(
-            invocation, status_name(STATUS_VERSION),
-            "the member has an older release, which can't lift a ban; upgrade it, or run there: credimus unblock MEMBER_DIR SUBJECT");
     else
         code = client_refuse(invocation, &reply);
     reply_free(&reply);

@@ -20,7 +20,6 @@ struct ballots_run {
     uint64_t end; /* the cases that were sealed at the start; a busy jury would never run out */
     size_t cases;
     size_t ballots;
-    bool has_verdicts; /* a member of release 0.6 does not say under which terms it sealed a case */
     bool is_done;
 };
 
@@ -54,16 +53,13 @@ static int ballots_write(struct ballots_run *run, const json_t *page) {
     char *text = NULL;
     size_t bytes = 0;
     FILE *out = run->output.path != NULL ? stream_open(&text, &bytes) : stdout;
-    if (run->position[0] == '\0') {
-        run->has_verdicts = json_array_size(cases) == 0 || reply_whole(json_array_get(cases, 0), "one_in") > 0;
-        (void)fprintf(out, "subject,member,vote,odds%s\n",
-                      run->has_verdicts ? ",position,sealed_as,sealed_at,jury_one_in,jury_size,jury_begun" : "");
-    }
+    if (run->position[0] == '\0')
+        (void)fputs("subject,member,vote,odds,position,sealed_as,sealed_at,jury_one_in,jury_size,jury_begun\n", out);
     for (size_t i = 0; i < json_array_size(cases); i++, run->cases++) {
         const json_t *one = json_array_get(cases, i), *ballots = json_object_get(one, "ballots");
         for (size_t b = 0; b < json_array_size(ballots); b++, run->ballots++) {
             ballots_put_row(out, one, json_array_get(ballots, b));
-            if (run->has_verdicts) ballots_put_verdict(out, page, one);
+            ballots_put_verdict(out, page, one);
             (void)fputc('\n', out);
         }
     }

@@ -51,17 +51,14 @@ static enum status enrolling_post(struct client *client, const char *path, json_
     return status;
 }
 
-/* A member of release 0.4 knows no sessions, and one of 0.3 takes nothing but the hash. */
-static json_t *enrolling_body(const struct site *site, const struct host_setup *host, unsigned releases_back) {
+static json_t *enrolling_body(const struct site *site, const struct host_setup *host) {
     char digits[2 * HASH_BYTES + 1];
     struct hash hash;
     sha256_of(slice_of(host->token, CONFIG_TOKEN_CHARACTERS), &hash);
     bytes_to_hex(hash.bytes, HASH_BYTES, digits);
     json_t *body = json_pack("{s:s}", "sha256", digits);
-    if (releases_back > 1) return body;
-    MUST(json_object_set(body, "addresses", releases_back > 0 ? host->own.all : host->own.lasting));
+    MUST(json_object_set(body, "addresses", host->own.lasting));
     MUST(json_object_set_new(body, "replace", json_boolean(option_given(site->invocation, HOST_OPTION_REPLACE))));
-    if (releases_back > 0) return body;
     MUST(json_object_set(body, "sessions", host->own.sessions));
     MUST(json_object_set_new(body, "machine", enrolling_machine(site)));
     return body;
@@ -73,13 +70,9 @@ static int enrolling_register(const struct site *site, struct host_setup *host, 
                               enum enrolling_outcome *ret_outcome) {
     char path[128];
     struct config_detail detail;
-    struct reply reply = {.status = 400};
+    struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/hosts/%s", host->name);
-    for (unsigned back = 0; back < 3 && (reply.status == 400 || reply.status == 413); back++) {
-        reply_free(&reply);
-        STEP(site_check(site, enrolling_post(client, path, enrolling_body(site, host, back), &reply, &detail),
-                        &detail));
-    }
+    STEP(site_check(site, enrolling_post(client, path, enrolling_body(site, host), &reply, &detail), &detail));
     *ret_outcome = reply.status != 409                                  ? ENROLLING_DONE
                    : strcmp(reply_detail(&reply), ENROLMENT_ALIVE) == 0 ? ENROLLING_ALIVE
                                                                         : ENROLLING_TAKEN;
@@ -178,18 +171,15 @@ static int enrolling_by_line(const struct site *site, struct host_setup *host, s
 
 /* Checking in. */
 
-/* Releases the body. A member of release 0.4 has no such route. */
+/* Releases the body. */
 static enum status enrolling_tell(const struct site *site, struct host_setup *host, struct client *client,
                                   json_t *body, struct config_detail *ret_detail) {
     struct reply reply;
     MUST(json_object_set_new(body, "machine", enrolling_machine(site)));
     MUST(json_object_set_new(body, "observes", json_boolean(host->settings.spares.observes)));
     TRY(enrolling_post(client, "/v1/check-in", body, &reply, ret_detail));
-    enum status status = reply.status == 200   ? STATUS_OK
-                         : reply.status == 404 ? STATUS_NOT_FOUND
-                                               : STATUS_UNAVAILABLE;
-    config_detail_set(ret_detail, "%s",
-                      status == STATUS_NOT_FOUND ? "with its release, that takes a new line" : reply_detail(&reply));
+    enum status status = reply.status == 200 ? STATUS_OK : STATUS_UNAVAILABLE;
+    config_detail_set(ret_detail, "%s", reply_detail(&reply));
     if (status == STATUS_OK) own_addresses_settle(&host->own, reply.json);
     reply_free(&reply);
     return status;
@@ -254,5 +244,5 @@ int enrolling_check_in(const struct site *site, struct host_setup *host) {
     if (status == STATUS_OK) status = enrolling_tell(site, host, host->client, json_incref(body), &detail);
     json_decref(body);
     if (has_addresses) STEP(site_write(site, site_path(site, HOST_ALLOWED).text, host->own.list.data, NULL));
-    return status == STATUS_NOT_FOUND ? COMMAND_DONE : site_check(site, status, &detail);
+    return site_check(site, status, &detail);
 }

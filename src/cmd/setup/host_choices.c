@@ -8,7 +8,7 @@
 #include "cmd/setup/spared.h"
 #include "text/scan.h"
 
-/* With this length a host gets what release 0.3 gave: no connection is spared but those with a member. */
+/* A host of 0.3.0 has neither --spare nor a length in its settings, and bans for this long. */
 #define HOST_FIRST_LENGTH  "14d"
 #define HOST_LENGTH_MAX_US (UINT64_C(14) * 86400 * 1000000)
 
@@ -46,20 +46,18 @@ static void host_spare_replies(struct host_settings *settings, const char *repli
         if (strstr(word, "replies") == NULL) host_settings_extend_option(settings, "--spare", word);
 }
 
-/* Only a change to or from the first length changes the rules. */
 static int host_choose_length(struct site *site, struct host_setup *host) {
     struct host_settings *settings = &host->settings;
     STEP(host_recall_length(site, host));
     const char *length = option_text(site->invocation, HOST_OPTION_FOR, host->length);
     if (!host_length_valid(length))
         return command_misuse(site->invocation, "--for takes auto, or a time of at most 14d, such as 12h");
-    bool was_first = !host->is_set_up || strcmp(host->length, HOST_FIRST_LENGTH) == 0;
-    bool is_first = strcmp(length, HOST_FIRST_LENGTH) == 0;
     memmove(host->length, length, strlen(length) + 1);
-    if (is_first == was_first) return COMMAND_DONE;
-    host_settings_set_option(settings, "--log-changes", is_first ? NULL : "");
-    if (is_first) host_settings_set_option(settings, "--spare", NULL);
-    if (is_first || host_settings_option(settings, "--spare") != NULL) return COMMAND_DONE;
+    /* A host that is set up without --spare keeps its rules until its owner names a length. */
+    if (host_settings_option(settings, "--spare") != NULL ||
+        (host->is_set_up && !option_given(site->invocation, HOST_OPTION_FOR)))
+        return COMMAND_DONE;
+    host_settings_set_option(settings, "--log-changes", "");
     host_spare_replies(settings, health_look_at_tracking().count > 0 ? "replies" : "untracked-replies");
     spared_add_sessions(site, settings);
     return COMMAND_DONE;

@@ -83,16 +83,6 @@ static void inviting_print_terms(const json_t *terms) {
             witnesses, reply_whole(terms, "members"));
 }
 
-/* NULL if there is no answer, as from release 0.3. */
-static json_t *inviting_ask_terms(struct client *client) {
-    struct config_detail detail;
-    struct reply reply;
-    if (client_call(client, "/v1/invitation", slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return NULL;
-    json_t *terms = reply.status == 200 ? json_incref(reply.json) : NULL;
-    reply_free(&reply);
-    return terms;
-}
-
 /* setup invite */
 
 enum { OPTION_MEMBER = SITE_OPTIONS, OPTION_FINGERPRINT };
@@ -125,7 +115,7 @@ static int inviting_check_guest(const struct site *site, const struct own_member
 static int inviting_show_terms(const struct site *site, const struct own_member *member) {
     struct client *client;
     STEP(client_open(site->invocation, member->directory.text, true, &client));
-    json_t *terms = inviting_ask_terms(client);
+    json_t *terms = client_peek(client, "/v1/invitation");
     client_close(client);
     inviting_print_terms(terms);
     json_decref(terms);
@@ -193,7 +183,7 @@ static int inviting_fetch_group(const struct site *site, struct inviting_guest *
     succession->lines = &lines;
     roster_of(&group->genesis, &succession->roster);
     int code = succession_follow_own(succession);
-    guest->terms = inviting_ask_terms(succession->client);
+    guest->terms = client_peek(succession->client, "/v1/invitation");
     client_close(succession->client);
     succession->lines = NULL;
     group->roster = succession->roster;

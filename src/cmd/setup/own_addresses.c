@@ -339,9 +339,6 @@ bool own_addresses_renew(const struct site *site, const char *earlier, struct ow
 static void own_addresses_print_answer(const struct own_addresses *own, const json_t *answer) {
     const json_t *taken = json_object_get(answer, "addresses"), *refused = json_object_get(answer, "refused");
     char text[OWN_LINE_BYTES], why[2 * OWN_LINE_BYTES];
-    if (taken == NULL)
-        (void)printf(
-            "the member's release keeps no addresses of hosts, so only this host spares them; upgrade the member, and run this again with a line\n");
     for (size_t i = 0; i < json_array_size(taken); i++) {
         const char *address = json_string_value(json_array_get(taken, i));
         (void)printf("%s%s", i == 0 ? "never blocked on any of your hosts: " : ", ",
@@ -352,7 +349,7 @@ static void own_addresses_print_answer(const struct own_addresses *own, const js
         (void)printf("spared by this host only: %s, since the member says: %s\n",
                      screen_cleaned(reply_text(json_array_get(refused, i), "address", ""), text, sizeof text),
                      screen_cleaned(reply_text(json_array_get(refused, i), "detail", ""), why, sizeof why));
-    for (size_t i = 0; json_object_get(answer, "removed") != NULL && i < json_array_size(own->sessions); i++) {
+    for (size_t i = 0; i < json_array_size(own->sessions); i++) {
         const char *client = json_string_value(json_array_get(own->sessions, i));
         if (own_addresses_has(taken, slice_of_text(client)) &&
             !own_addresses_has(own->lasting, slice_of_text(client)))
@@ -362,12 +359,11 @@ static void own_addresses_print_answer(const struct own_addresses *own, const js
     }
 }
 
-/* A member of release 0.4 names nothing as removed, and would forget what this host no longer has. */
 void own_addresses_settle(struct own_addresses *own, const json_t *answer) {
     const json_t *taken = json_object_get(answer, "addresses"), *removed = json_object_get(answer, "removed");
     struct text list = {0};
     if (!own->is_quiet) own_addresses_print_answer(own, answer);
-    if (removed == NULL || own->list.data == NULL) return;
+    if (own->list.data == NULL) return;
     for (struct slice rest = slice_of_text(own->list.data); rest.bytes > 0;) {
         const struct slice line = scan_line(&rest), address = scan_before(line, " ");
         if ((scan_has(line, "# " OWN_IGNORED) || scan_has(line, "# " OWN_CLIENT)) &&

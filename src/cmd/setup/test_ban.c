@@ -211,13 +211,7 @@ int test_ban_run(struct site *site, struct client *member, const char *jail) {
     test_ban_draw(&test);
     /* It names no address. A lift of the test's own could reach this host late, and end the ban in fail2ban. */
     const struct test_ban_answer probe = test_ban_post(&test, TEST_BAN_PATH "/unbans", "\n");
-    if (probe.status == 0) return test_ban_fail(&test, "member", probe.why.text);
-    if (probe.status == 403 || probe.status == 404 || probe.status == 405) {
-        (void)printf(
-            "no test ban was sent, since the member's release can't lift a ban; upgrade the member, and run this again\n");
-        if (site_ask(site, WORDS("systemctl", "is-active", TEST_BAN_UNIT))) return COMMAND_DONE;
-        return test_ban_fail(&test, "follower", "it has stopped; `journalctl -u " TEST_BAN_UNIT "` says why");
-    }
+    if (probe.status != 200) return test_ban_fail(&test, "member", probe.why.text);
     int code = test_ban_travel(&test, jail);
     test_ban_close_jail(&test);
     if (code != COMMAND_DONE) (void)test_ban_lift(&test);

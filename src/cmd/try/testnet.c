@@ -181,8 +181,7 @@ static const struct option_spec options[] = {
     {"base-port", "P", "member i listens on P + i, its API on P + 1000 + i (default 7100)", 0},
     {"names", "A,B,...", "names of the members (default m0,m1,...)", 0},
     {"vacant", "N", "places for members that are added later (default 0)", 0},
-    {"rules", "N", "the version of the rules to start with (default: the newest; 1 for members on the first release)",
-     0},
+    {"rules", "N", "the version of the rules to start with (default: the newest)", 0},
     {"engine", "native|cometbft", "what orders the blocks (default native)", 0},
     {0},
 };

@@ -722,6 +722,11 @@ enum status client_forward(struct client *client, const struct client_request *r
 
 void reply_parse(struct reply *reply) {
     if (reply->text != NULL) reply->json = json_loadb(reply->text, reply->bytes, JSON_REJECT_DUPLICATES, NULL);
+    /* This program asks only for what its own release has. */
+    const char *detail = reply->status >= 400 ? reply_text(reply->json, "detail", "") : "";
+    if (strstr(detail, "there is no such path") != NULL || strstr(detail, "there is no such argument") != NULL)
+        (void)json_object_set_new(reply->json, "detail",
+                                  json_sprintf("%s; if the member runs an older release, upgrade it", detail));
 }
 
 /* The routes that answer with a file (docs/clients/api.md). */

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/rules.h"
 #include "client/connection.h"
 #include "health/remedies.h"
 #include "home/directory.h"
@@ -28,7 +29,8 @@ static void member_health_add_cause(const json_t *status, const json_t *hosts, c
 void member_health_add_causes(const json_t *status, const json_t *hosts, json_t *troubles) {
     const json_t *causes = json_object_get(status, "causes");
     for (const struct remedy *remedy = remedies; remedy->cause != NULL; remedy++)
-        if (remedies_is_named(status, remedy->cause)) member_health_add_cause(status, hosts, remedy, troubles);
+        if (remedies_find_cause(status, remedy->cause) != NULL)
+            member_health_add_cause(status, hosts, remedy, troubles);
     for (size_t i = 0; i < json_array_size(causes); i++) {
         const char *name = reply_text(json_array_get(causes, i), "cause", "?");
         const struct remedy unknown = {name, HEALTH_WARNING, name,
@@ -43,7 +45,7 @@ bool member_health_is_paused(const json_t *status, char ret_text[MEMBER_HEALTH_P
     struct threshold threshold;
     struct text text = {0};
     char time[RFC3339_BYTES];
-    if (count == 0 || count >= heads || heads > MEMBERS_MAX || remedies_is_named(status, "no_quorum") ||
+    if (count == 0 || count >= heads || heads > MEMBERS_MAX || remedies_find_cause(status, "no_quorum") != NULL ||
         threshold_parse(slice_of_text(reply_text(status, "threshold", "")), &threshold) != STATUS_OK ||
         quorum_met((uint32_t)(heads - count), (uint32_t)heads, threshold))
         return false;
@@ -95,12 +97,16 @@ static void member_health_copy(const json_t *told, const char *name, json_t *tro
 
 void member_health_take(const struct member_answers *answers, const char *directory, const char *own_name,
                         json_t *troubles) {
+    static const struct health_kind older = {
+        "member_older", HEALTH_WARNING, "THE MEMBER'S RELEASE IS TOO OLD",
+        "Upgrade it. Until then, this program may not see or do all that it should."};
     char own_key[MEMBER_HEALTH_WORD_BYTES];
     const json_t *list = json_object_get(answers->health, "troubles");
     const char *name = reply_text(answers->status, "name", "NAME");
     const size_t first = json_array_size(troubles);
     (void)snprintf(own_key, sizeof own_key, "host %.100s", own_name);
-    if (!json_is_array(list)) member_health_add_causes(answers->status, NULL, troubles);
+    if (answers->status != NULL && reply_whole(answers->status, "rules_known") < OLDEST_PEER_RULES)
+        health_add(troubles, older, "%s runs a release before " OLDEST_PEER_RELEASE, name);
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *told = json_array_get(list, i);
         bool is_known =

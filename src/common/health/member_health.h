@@ -11,7 +11,7 @@ struct member_answers {
     json_t *status, *health;
 };
 
-/* Adds the member's troubles; of a release before 0.6.0, its causes. `directory` is the member's, for the advice, or NULL.
+/* Adds the member's troubles. `directory` is the member's, for the advice, or NULL.
  * The host `own_name` has been judged at first hand, and its word is not repeated. */
 void member_health_take(const struct member_answers *answers, const char *directory, const char *own_name,
                         json_t *troubles);

@@ -157,11 +157,6 @@ const json_t *remedies_find_cause(const json_t *status, const char *name) {
     return NULL;
 }
 
-bool remedies_is_named(const json_t *status, const char *name) {
-    if (json_object_get(status, "causes") == NULL) return json_is_true(json_object_get(status, name));
-    return remedies_find_cause(status, name) != NULL;
-}
-
 bool remedies_has(const char *name) {
     const struct remedy *remedy = remedies;
     while (remedy->cause != NULL && strcmp(remedy->cause, name) != 0) remedy++;

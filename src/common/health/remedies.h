@@ -18,8 +18,6 @@ extern const struct remedy remedies[];
 /* A later release may report other causes. */
 bool remedies_has(const char *name);
 
-/* Older releases send no causes, but report some of them as fields of the same name. Those are named, and not found. */
-bool remedies_is_named(const json_t *status, const char *name);
 const json_t *remedies_find_cause(const json_t *status, const char *name);
 
 enum { REMEDIES_LINE_BYTES = 2048 };

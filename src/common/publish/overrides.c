@@ -238,8 +238,8 @@ void override_put(struct text *text, enum override_origin origin, const struct o
     text_put_text(text, "\n");
 }
 
-void override_sets_put(struct text *text, const struct override_set *sets, unsigned origins) {
-    for (enum override_origin origin = 0; origin < origins; origin++)
+void override_sets_put(struct text *text, const struct override_set *sets) {
+    for (enum override_origin origin = 0; origin < OVERRIDE_ORIGINS; origin++)
         for (size_t i = 0; i < sets[origin].count; i++) override_put(text, origin, &sets[origin].at[i], true);
 }
 
@@ -283,16 +283,6 @@ static struct slice override_take_field(struct slice *line) {
     size_t taken = field.bytes + (end != NULL);
     *line = slice_of(line->data + taken, line->bytes - taken);
     return field;
-}
-
-void override_put_first_origins(struct text *text, struct slice lines) {
-    for (struct slice line; line_take(&lines, &line) == STATUS_OK;) {
-        struct slice fields = line;
-        (void)override_take_field(&fields);
-        if (override_rank(override_take_field(&fields), override_origin_names, OVERRIDE_ORIGINS) <
-            OVERRIDE_FIRST_ORIGINS)
-            text_put(text, line.data, line.bytes + 1);
-    }
 }
 
 /* The caller frees the text. */

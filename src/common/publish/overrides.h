@@ -20,14 +20,12 @@ enum override_origin {
     OVERRIDE_OBJECTED,
     OVERRIDE_LIFTED, /* tells a host that its own fail2ban should forget the ban too */
     OVERRIDE_SEEN,   /* the address for which a host has banned an IPv6 /64, for bouncers that can't match networks */
-    /* A host of 0.4.0 would refuse the rest, so they go only to one that sends OVERRIDES_HELD_HEADER. */
-    OVERRIDE_ENDED,   /* frees the subject from a certified list that is older than its time */
-    OVERRIDE_MEMORY,  /* how far the member's memory reaches; its time is a count */
+    OVERRIDE_ENDED,  /* frees the subject from a certified list that is older than its time */
+    OVERRIDE_MEMORY, /* how far the member's memory reaches; its time is a count */
     OVERRIDE_REMOVED, /* withdraws an entry of the allow list that a host has kept */
     OVERRIDE_UNDONE,  /* the same for an objection */
     OVERRIDE_ORIGINS,
 };
-enum { OVERRIDE_FIRST_ORIGINS = OVERRIDE_ENDED };
 /* How long a host keeps what its member has forgotten: enough for an owner who looks in once a week. */
 enum { OVERRIDES_KEPT_S = 7 * 86400 };
 /* The reach of an address or a network, beside those of enum allowlist_reach. */
@@ -76,10 +74,8 @@ const char *override_text(const struct override *override, char ret_room[PREFIX_
 /* Lines. */
 
 void override_put(struct text *text, enum override_origin origin, const struct override *override, bool is_added);
-/* Adds all that the first `origins` sets have. */
-void override_sets_put(struct text *text, const struct override_set *sets, unsigned origins);
-/* Those of these written lines that a host of 0.4.0 can read. */
-void override_put_first_origins(struct text *text, struct slice lines);
+/* Adds all that the sets of all origins have. */
+void override_sets_put(struct text *text, const struct override_set *sets);
 /* As the last field of a line: any bytes but NUL, with %XX for those that are not printable ASCII, and for blanks and '%'. */
 void override_put_escaped(struct text *text, const char *plain);
 /* The inverse, for the caller to free. NULL for an empty text, and for what would not be written so. */

@@ -39,7 +39,7 @@ enum status overrides_file_save(const char *directory, const char *name,
     struct text text = {.is_unbounded = true};
     (void)snprintf(path, sizeof path, "%s/%s", directory, name);
     overrides_update_put_head(&text, &update);
-    override_sets_put(&text, sets, OVERRIDE_ORIGINS);
+    override_sets_put(&text, sets);
     overrides_update_put_end(&text, &update);
     CHECK(!text.failed);
     enum status status = file_replace(path, 0600, slice_of(text.data, text.bytes), ret_detail);

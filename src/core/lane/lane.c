@@ -66,7 +66,6 @@ void lanes_widen(struct lanes *lanes, void *memory, size_t bytes, uint32_t membe
     pool_continue(&pool, lanes->pool.region, lanes->pool.capacity);
     lanes->pool = pool;
     lanes->places = old.places;
-    lanes->spares_first_release = old.spares_first_release;
 }
 
 static struct batch **lane_slot_of(const struct lanes *lanes, uint32_t member, uint64_t seq) {
@@ -321,12 +320,6 @@ static bool is_only_begun(const struct lane *lane) {
     return lane->tip == NULL && lane->base.seq != 0 && lane->base.seq == lane->begun;
 }
 
-/* Under rules 1, a restarted lane omits its first dep on another lane if that batch is already executed. The first release checks a
- * new owner's deps against the previous owner's, which named nothing newer. */
-static bool goes_without_saying(const struct lane *own, uint32_t member, const struct lane *other) {
-    return own->begun > 0 && own->frontier[member] == 0 && other->tip == NULL;
-}
-
 void lanes_next_header(const struct lanes *lanes, uint32_t self, uint64_t wall_us, struct header *ret_header) {
     const struct lane *own = &lanes->lanes[self];
     struct cut_tip tip = lanes_tip(lanes, self);
@@ -340,7 +333,6 @@ void lanes_next_header(const struct lanes *lanes, uint32_t self, uint64_t wall_u
         if (i == self || lanes->lanes[i].forked || lanes->lanes[i].sealed) continue;
         struct cut_tip other = lanes_tip(lanes, i);
         if (other.seq <= own->frontier[i] || is_only_begun(&lanes->lanes[i])) continue;
-        if (lanes->spares_first_release && goes_without_saying(own, i, &lanes->lanes[i])) continue;
         ret_header->deps[ret_header->deps_count++] = (struct tip){i, other.seq, other.hash};
     }
 }

@@ -60,7 +60,6 @@ struct lanes {
     struct lane *lanes;
     struct cut_tip *acked; /* members * members: [peer * members + lane] */
     struct pool pool;
-    bool spares_first_release; /* the group's rules allow members that run it */
     lane_history_read *read;
     void *read_context;
 };

@@ -92,13 +92,11 @@ static bool arrive_is_ahead(const struct replica *r, uint32_t member, uint64_t h
     return member != r->self && peer->link_up && peer->height > machine_height(r->machine) + heights;
 }
 
-/* Whether the peer supports snapshots and may have a useful one. */
+/* Whether the peer may have a useful snapshot. */
 static bool is_worth_asking(const struct replica *r, uint32_t member) {
     const struct arriving *a = &r->arriving;
-    bool knows = r->roster.rules >= 2 || r->known[member].rules >= 2;
     bool lacks_history = a->is_needed || (a->behind_us != 0 && r->now.mono_us >= a->behind_us + HISTORY_PATIENCE_US);
-    return knows && !member_set_has(&a->passed, member) &&
-           arrive_is_ahead(r, member, lacks_history ? 0 : HISTORY_HEIGHTS);
+    return !member_set_has(&a->passed, member) && arrive_is_ahead(r, member, lacks_history ? 0 : HISTORY_HEIGHTS);
 }
 
 /* Round robin; r->members if there is none. */

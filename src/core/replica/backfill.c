@@ -32,7 +32,7 @@ static uint32_t backfill_choose_peer(const struct replica *r) {
     uint32_t best = MEMBERS_MAX;
     for (uint32_t m = 0; m < r->roster.members; m++) {
         if (m == r->self || !roster_has(&r->roster, m) || member_set_has(&r->backfill.passed, m)) continue;
-        if (!r->known[m].link_up || r->known[m].rules < RULES_FORGETTING) continue;
+        if (!r->known[m].link_up) continue;
         if (best == MEMBERS_MAX || r->peers[m].rested_us < r->peers[best].rested_us) best = m;
     }
     return best;

@@ -49,18 +49,13 @@ void replica_defer_event(struct replica *r, enum replica_event_kind kind) {
     }
 }
 
-void replica_on_early_votes(struct replica *r, uint32_t member, bool are_understood) {
-    if (member < MEMBERS_MAX) r->known[member].understands_early_votes = are_understood;
-}
-
-/* Its rules are forgotten when its place changes hands. */
-static bool defer_suits(const struct replica_peer *peer) { return peer->rules != 0 && peer->understands_early_votes; }
-
+/* A member whose rules are not known has never had a link. It may run the first release, which acts on a notarization without its
+ * block, and which others would pass an early vote on to. */
 bool replica_may_defer(const struct replica *r, struct replica_time now) {
     if (r->queue_count > 0 && replica_saves_first(r, agreement_final_height(r->agreement))) return false;
     if (r->must_commit || now.mono_us >= r->commit_due_us || r->own.filled.items > 0) return false;
     for (uint32_t m = 0; m < r->members; m++)
-        if (m != r->self && keyring_has(&r->keyring, m) && !defer_suits(&r->known[m])) return false;
+        if (m != r->self && keyring_has(&r->keyring, m) && r->known[m].rules == 0) return false;
     return true;
 }
 

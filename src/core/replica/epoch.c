@@ -35,7 +35,6 @@ void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->quorum = quorum_size(r->heads, r->roster.threshold);
     r->signer = replica_secret_in(r, &r->roster);
     r->lanes.places = roster->members;
-    r->lanes.spares_first_release = roster->rules == RULES_FIRST;
 }
 
 static void fill_slot(uint8_t slot[SECRET_BYTES], const uint8_t *secret) {

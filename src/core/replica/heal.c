@@ -39,15 +39,12 @@ void replica_recall_state(struct replica *r) {
 
 /* --- asking --- */
 
-static bool can_answer(const struct replica *r, uint32_t peer, enum damage_kind kind) {
-    return peer != r->self && r->known[peer].link_up &&
-           (kind == DAMAGE_BATCH || kind == DAMAGE_BLOCK || r->known[peer].rules >= 2);
-}
+static bool can_answer(const struct replica *r, uint32_t peer) { return peer != r->self && r->known[peer].link_up; }
 
 /* Each row and each retry starts at a different peer. */
 static void heal_request(struct replica *r, uint32_t first, const struct damage *damage) {
     uint32_t tried = 0, peer = first % r->members;
-    while (tried < r->members && !can_answer(r, peer, damage->kind)) peer = (first + ++tried) % r->members;
+    while (tried < r->members && !can_answer(r, peer)) peer = (first + ++tried) % r->members;
     if (tried == r->members) return;
     switch (damage->kind) {
     case DAMAGE_BATCH:

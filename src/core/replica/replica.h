@@ -103,8 +103,6 @@ void replica_on_link(struct replica *replica, struct replica_time now, uint32_t 
 void replica_on_rules(struct replica *replica, uint32_t member, uint32_t newest);
 /* Handovers have proven that the group has come to this roster, as `learned` in the configuration does. */
 void replica_learn(struct replica *replica, const struct roster *roster);
-/* Whether its release waits for a notarized block to be available. Nothing is deferred until that is true of all. */
-void replica_on_early_votes(struct replica *replica, uint32_t member, bool are_understood);
 void replica_on_tick(struct replica *replica, struct replica_time now);
 /* When replica_on_tick is wanted at the latest, on the monotonic clock. */
 uint64_t replica_deadline_us(const struct replica *replica);
@@ -132,8 +130,7 @@ void replica_foresee(const struct replica *replica, const struct hashed_item *ha
 /* Turns a vote (wire/juries/round.h) into its commitment, which this member opens by itself once voting has closed.
  * STATUS_NOT_ALLOWED without a key in the roster. */
 enum status replica_hide_vote(const struct replica *r, struct item_tell *tell) MUST_USE;
-/* Members not known to support these rules. The first release refuses a batch that proposes rules, and everything
- * that depends on it, so nobody may propose them until all members are ready. */
+/* Members not known to support these rules. They would stop at the move, so nobody may propose them until all members are ready. */
 struct member_set replica_unready(const struct replica *replica, uint32_t rules);
 /* Whether all of this member's items in flight fit its share of the state, so that none can be refused for lack of room.
  * Before rules 5 there are no shares, and this only means that they fit now. */
@@ -194,7 +191,6 @@ struct replica_lane {
 };
 struct replica_peer {
     bool link_up;
-    bool understands_early_votes;
     uint32_t rules;     /* the newest it advertises; 0: unknown */
     bool has_reminded;  /* its reply to our recovery request has counted */
     uint64_t heard_us;  /* monotonic; 0 never */

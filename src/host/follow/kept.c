@@ -22,7 +22,7 @@ static bool kept_has_mark(const struct override_set *marks, const struct overrid
 }
 
 /* A bit for each origin that the member may have forgotten. The first mark is of the group's state, which has only objections, and
- * the last of the member's files. A member of 0.4.0 has no marks, and could not withdraw what is kept. */
+ * the last of the member's files. A member without marks could not withdraw what is kept. */
 static unsigned kept_find_forgotten(const struct override_set *held, const struct overrides_update *update) {
     struct override_set marks = override_set_changed(&(struct override_set){0}, OVERRIDE_MEMORY, update->changes);
     unsigned origins = held->count == 0 || marks.count == 0                 ? 0

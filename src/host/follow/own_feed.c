@@ -18,10 +18,6 @@
 
 enum {
     OWN_FEED_HTTP_OK = 200,
-    /* What a member of 0.3.0 says to an argument that it does not know. */
-    OWN_FEED_HTTP_UNPROCESSABLE = 422,
-    /* A member's upgrade also shows as a failure, unless a proxy hides it. */
-    OWN_FEED_FIRST_VERSION_MS = 600000,
     /* To tell the member news, a waiting request is broken off, which costs a new connection. */
     OWN_FEED_RETELL_MS = 10000,
     /* After failures the pause doubles, up to the interval. */
@@ -191,7 +187,6 @@ static void own_feed_on_failure(void *context, const char *why) {
     struct own_feed *feed = context;
     config_detail_set(&feed->trouble, "%s: %s", feed->settings->targets[0].url, why);
     own_feed_rest(feed);
-    feed->first_version_ms = 0;
     feed->retry_ms = num_min_u64(num_max_u64(2 * feed->retry_ms, OWN_FEED_RETRY_MS), feed->settings->interval_ms);
     own_feed_go_on(feed, uv_now(feed->timer.loop) + feed->retry_ms);
 }
@@ -205,9 +200,9 @@ static void own_feed_on_entered(void *context, unsigned missing) {
 static bool own_feed_take(struct own_feed *feed, const struct source_answer *answer, struct own_taken *ret_taken,
                           struct config_detail *ret_why) {
     if (answer->status != OWN_FEED_HTTP_OK) {
-        int bytes = (int)num_min_u64(answer->body.bytes, SOURCE_WHY_BYTES / 2);
-        config_detail_set(ret_why, "asked for its own list, it answers with status %u%s%.*s", answer->status,
-                          bytes > 0 ? ": " : "", bytes, bytes > 0 ? (const char *)answer->body.data : "");
+        char why[SOURCE_WHY_BYTES];
+        source_explain_status(answer, why);
+        config_detail_set(ret_why, "asked for its own list, %s", why);
         return false;
     }
     feed->copy.overrides.kept.now_s = host_clock_us() / 1000000;
@@ -218,16 +213,6 @@ static bool own_feed_take(struct own_feed *feed, const struct source_answer *ans
     feed->list_file.is_behind = true;
     feed->overrides_file.is_behind |= feed->copy.overrides.position > 0;
     return false;
-}
-
-static void own_feed_name_gaps(struct own_feed *feed) {
-    bool is_first = feed->copy.version == 1;
-    if (is_first && !feed->has_warned)
-        node_log(
-            LOG_WARNING,
-            "own: the member is of release 0.3.0 or older, and does not send its allow list, objections and lifts. Until it is upgraded, only --allow frees what the group lists%s",
-            feed->copy.overrides.position > 0 ? ", and what the member had sent before" : "");
-    feed->has_warned = is_first;
 }
 
 /* Lifts that were not taken stay in force here, and are sent again later. */
@@ -251,11 +236,6 @@ static void own_feed_on_answer(void *context, const struct source_answer *answer
         own_feed_on_returned(feed, answer);
         return;
     }
-    if (answer->status == OWN_FEED_HTTP_UNPROCESSABLE && feed->first_version_ms == 0) {
-        feed->first_version_ms = now_ms + OWN_FEED_FIRST_VERSION_MS;
-        MUST(uv_timer_start(&feed->timer, own_feed_ask, 0, 0));
-        return;
-    }
     if (!own_feed_take(feed, answer, &taken, &why)) {
         own_feed_on_failure(feed, why.text);
         return;
@@ -263,12 +243,10 @@ static void own_feed_on_answer(void *context, const struct source_answer *answer
     feed->heard_us = host_clock_us();
     feed->retry_ms = 0;
     feed->trouble.text[0] = '\0';
-    if (now_ms >= feed->first_version_ms) feed->first_version_ms = 0;
     if (feed->copy.overrides.is_forgetful) feed->return_ms = 0;
     own_feed_store_kept(feed);
     own_file_store(&feed->overrides_file, &taken.overrides, now_ms);
     own_file_store(&feed->list_file, &taken.list, now_ms);
-    own_feed_name_gaps(feed);
     feed->listener->on_news(feed->context);
     /* The next request confirms this answer, and `unban` ends on that. A mere ban waits for no disk. */
     if (taken.frees) own_feed_sync(feed);
@@ -285,12 +263,10 @@ static void own_feed_write_path(struct own_feed *feed, bool waits, char ret_path
     feed->listener->progress(feed->context, &feed->told);
     text_format(&path, "/v1/topics/%.*s/own?since=%" PRIu64 "%s", (int)feed->settings->topic.bytes,
                 (const char *)feed->settings->topic.data, feed->asked.list, waits ? "&wait=true" : "");
-    if (feed->first_version_ms == 0) {
-        text_format(&path, "&version=2&overrides=%" PRIu64 "&height=%" PRIu64 "&dropped=%" PRIu64 "&applied=%s%s",
-                    feed->asked.overrides, feed->told.height, feed->told.dropped_packets,
-                    feed->told.is_applied ? "true" : "false", feed->told.trouble[0] != '\0' ? "&trouble=" : "");
-        for (const char *at = feed->told.trouble; *at != '\0'; at++) text_format(&path, "%%%02X", (uint8_t)*at);
-    }
+    text_format(&path, "&version=2&overrides=%" PRIu64 "&height=%" PRIu64 "&dropped=%" PRIu64 "&applied=%s%s",
+                feed->asked.overrides, feed->told.height, feed->told.dropped_packets,
+                feed->told.is_applied ? "true" : "false", feed->told.trouble[0] != '\0' ? "&trouble=" : "");
+    for (const char *at = feed->told.trouble; *at != '\0'; at++) text_format(&path, "%%%02X", (uint8_t)*at);
     CHECK(!path.failed);
     (void)snprintf(ret_path, SOURCE_PATH_BYTES, "%.*s", (int)path.bytes, path.data);
     text_free(&path);

@@ -60,8 +60,6 @@ struct own_feed {
     struct own_progress told;
     bool was_lagging; /* at the last tick */
     uint64_t retell_ms;
-    uint64_t first_version_ms; /* until when the member is asked for version 1; 0: it is not */
-    bool has_warned;
     uint64_t asked_ms, retry_ms;
     uint64_t stamped_us;
 };

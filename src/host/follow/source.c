@@ -7,9 +7,7 @@
 
 #include "wire/lists/delta.h"
 
-enum { SOURCE_HTTP_OK = 200, SOURCE_HTTP_NOT_MODIFIED = 304 };
-/* How a member of 0.2.0 meets `since`. */
-enum { SOURCE_HTTP_UNKNOWN_ARGUMENT = 422 };
+enum { SOURCE_HTTP_OK = 200, SOURCE_HTTP_NOT_MODIFIED = 304, SOURCE_HTTP_UNPROCESSABLE = 422 };
 
 struct source_request source_ask(struct list_source *source, const struct verified_copy *copy, struct slice topic,
                                  bool waits) {
@@ -94,7 +92,7 @@ static enum source_verdict source_judge(struct list_source *source, const struct
     if (outcome->why != NULL && height == source->from && source->step != SOURCE_DELTA) return SOURCE_FAILED;
     if (source->step == SOURCE_DELTA)
         return height >= source->to ? source_plan_mirror(source, height) : SOURCE_REFUSED;
-    if (outcome->height <= source->from || source->lacks_deltas) return source_rest(source);
+    if (outcome->height <= source->from) return source_rest(source);
     return source->is_mirror ? source_plan_mirror(source, height)
                              : source_turn(source, SOURCE_CHANGES, SOURCE_CURRENT);
 }
@@ -102,7 +100,6 @@ static enum source_verdict source_judge(struct list_source *source, const struct
 static void source_hear_list(struct list_source *source, struct verified_copy *copy,
                              const struct source_answer *answer, uint64_t not_before_us,
                              struct source_result *result) {
-    if (source->step == SOURCE_CHANGES) source->lacks_deltas = false;
     bool is_whole = !delta_is_named(answer->body), wanted_changes = source->step == SOURCE_CHANGES;
     if (is_whole) (void)snprintf(source->list_condition, sizeof source->list_condition, "%s", answer->condition);
     result->outcome = copy_take(copy, answer->body, not_before_us);
@@ -113,12 +110,19 @@ static void source_hear_list(struct list_source *source, struct verified_copy *c
                    result->outcome.why != NULL ? result->outcome.why : "it is older than its name says");
 }
 
+void source_explain_status(const struct source_answer *answer, char ret_why[SOURCE_WHY_BYTES]) {
+    int bytes = answer->body.bytes < SOURCE_WHY_BYTES / 2 ? (int)answer->body.bytes : SOURCE_WHY_BYTES / 2;
+    (void)snprintf(ret_why, SOURCE_WHY_BYTES, "it answers with status %u%s%s%.*s", answer->status,
+                   answer->status == SOURCE_HTTP_UNPROCESSABLE ? " (if it runs an older release, upgrade it)" : "",
+                   bytes > 0 ? ": " : "", bytes, bytes > 0 ? (const char *)answer->body.data : "");
+}
+
 static struct source_result source_hear_step(struct list_source *source, struct verified_copy *copy,
                                              const struct source_answer *answer, uint64_t not_before_us) {
     struct source_result result = {.verdict = SOURCE_FAILED, .outcome.verdict = COPY_NO_NEWER};
     uint64_t height = copy_facts(copy)->height;
     if (source->step == SOURCE_SUCCESSORS) {
-        source->lineage->refusal = NULL; /* a member of 0.3.0 has none */
+        source->lineage->refusal = NULL;
         if (answer->status == SOURCE_HTTP_OK) lineage_hear(source->lineage, answer->body, answer->heard_us);
         result.verdict = source_turn(source, SOURCE_HEAD, SOURCE_GO_ON);
     } else if (source->step == SOURCE_HEAD) {
@@ -127,13 +131,8 @@ static struct source_result source_hear_step(struct list_source *source, struct 
         source_hear_list(source, copy, answer, not_before_us, &result);
     } else if (answer->status == SOURCE_HTTP_NOT_MODIFIED && source->list_condition[0] != '\0') {
         result.verdict = source_rest(source);
-    } else if (answer->status == SOURCE_HTTP_UNKNOWN_ARGUMENT && source->step == SOURCE_CHANGES) {
-        source->lacks_deltas = true;
-        result.verdict = source_turn(source, SOURCE_LIST, SOURCE_GO_ON);
     } else {
-        int bytes = answer->body.bytes < SOURCE_WHY_BYTES / 2 ? (int)answer->body.bytes : SOURCE_WHY_BYTES / 2;
-        (void)snprintf(result.why, sizeof result.why, "it answers with status %u%s%.*s", answer->status,
-                       bytes > 0 ? ": " : "", bytes, bytes > 0 ? (const char *)answer->body.data : "");
+        source_explain_status(answer, result.why);
     }
     return result;
 }

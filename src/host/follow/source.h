@@ -1,4 +1,4 @@
-/* A follower is given URLs, and is not told what is behind them: a member that waits and sends deltas, a member of 0.2.0, a mirror,
+/* A follower is given URLs, and is not told what is behind them: a member that waits and sends deltas, a mirror,
  * or one static file. A **source** finds that out, and decides what to ask next. It does no I/O. */
 #ifndef FOLLOW_SOURCE_H
 #define FOLLOW_SOURCE_H
@@ -24,7 +24,6 @@ struct list_source {
     struct lineage *lineage;
     enum source_step step;
     bool is_mirror;
-    bool lacks_deltas;
     struct mirror_head head;
     uint64_t from, to; /* of the last request; only a mirror promises `to` */
     /* Of a delta that was of no use, while the whole list is tried instead. SOURCE_GO_ON: there is none. */
@@ -68,5 +67,8 @@ struct source_request source_ask_history(struct slice topic);
  * with a new source. */
 struct source_result source_hear(struct list_source *source, struct verified_copy *copy,
                                  const struct source_answer *answer, uint64_t not_before_us);
+
+/* For an answer with a status that is of no use. */
+void source_explain_status(const struct source_answer *answer, char ret_why[SOURCE_WHY_BYTES]);
 
 #endif

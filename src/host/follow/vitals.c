@@ -61,8 +61,6 @@ static void vitals_put_own(struct vitals_page *page, const struct own_feed *own,
     vitals_put_one(page, "own_overrides", "The entries of the member's allow list, and its objections.",
                    own->copy.overrides.sets[OVERRIDE_ALLOWED].count +
                        own->copy.overrides.sets[OVERRIDE_OBJECTED].count);
-    vitals_put_one(page, "own_version", "The version of the member's own list; with 1 it sends no overrides.",
-                   own->copy.version);
     if (has_age && own->heard_us > 0)
         vitals_put_one(page, "own_age_seconds", "How long ago that is.",
                        (now_us - num_min_u64(now_us, own->heard_us)) / 1000000);

@@ -61,10 +61,10 @@ struct follower_visit {
     /* Monotonic: the first of its requests that have found it lacking, and no further than the one before; 0: there is none. */
     uint64_t list_stalled_us, own_stalled_us;
     /* Of its last request for the own list. */
-    unsigned own_version; /* 0: there was none */
+    bool is_host; /* there was one */
+    bool obeys;   /* it takes all overrides, and says what it holds */
     uint64_t own_position, overrides_position;
-    uint64_t applied_position, applied_overrides, applied_height; /* the last that its outlets had */
-    bool knows_ends;                                              /* it is newer than 0.4.0 */
+    uint64_t applied_position, applied_overrides; /* the last that its outlets had */
     uint64_t own_mono_us;
     struct follower_progress progress;
     struct drop_counter drops;

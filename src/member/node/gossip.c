@@ -8,13 +8,8 @@
 /* News is gathered this long, for one write and one message. */
 enum { GOSSIP_NEWS_MS = 100, GOSSIP_ROUND_MS = 10 * 1000 };
 
-/* A release that supports these rules reads notices, whatever its group's rules are. An earlier one would take them for a
- * fault of their sender. */
-enum { GOSSIP_RULES = 6 };
-
 static bool gossip_reaches(const struct node *node, uint32_t member) {
-    return !node_is_silent(node) && transport_link_up(node->transport, member) &&
-           transport_rules(node->transport, member) >= GOSSIP_RULES;
+    return !node_is_silent(node) && transport_link_up(node->transport, member);
 }
 
 /* Empty if there is nothing to say. Valid until the next call. */

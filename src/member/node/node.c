@@ -173,7 +173,6 @@ static void node_on_transport_link(void *context, uint32_t member, bool up) {
     if (up) allow_upkeep_see(node, member);
     if (up) node_gossip_greet(node, member);
     if (up) replica_on_rules(node->replica, member, transport_rules(node->transport, member));
-    if (up) replica_on_early_votes(node->replica, member, transport_early_votes(node->transport, member));
     turn_on_link(&node->turn, node_now(node), member, up);
 }
 
@@ -185,6 +184,7 @@ static const char *refusal_text(enum status why) {
     case STATUS_NOT_ALLOWED: return "it does not recognise this member's key";
     case STATUS_DUPLICATE: return "another machine with the same key is connected already";
     case STATUS_BAD_FORMAT: return "it does not speak the members' protocol (TLS 1.3)";
+    case STATUS_OLDER_RELEASE: return "it runs a release before " OLDEST_PEER_RELEASE " (upgrade it)";
     case STATUS_TRUNCATED: return "it disconnected before authenticating";
     case STATUS_UNAVAILABLE: return "it did not authenticate in time";
     default: return status_text(why);

@@ -46,6 +46,7 @@ const char *peer_info_trouble(const struct transport_peer_info *info, const stru
         [TROUBLE_OTHER_KEY] = "other_key",
         [TROUBLE_REFUSED] = "refused",
         [TROUBLE_OUT_OF_SCOPE] = "out_of_scope",
+        [TROUBLE_OLDER] = "older",
     };
     if (info->trouble != TROUBLE_NONE) return words[info->trouble];
     return info->has_words && is_of_another_group(chain, info->words) ? "other_group" : NULL;

@@ -1,5 +1,4 @@
-/* What the replica has found out about another machine with this member's key (replica/twin.c) must reach the owner's log.
- * A member that has given way must also leave alone those partners whose release would take the link from the other. */
+/* What the replica has found out about another machine with this member's key (replica/twin.c) must reach the owner's log. */
 #include "node/state.h"
 
 static const char *const twin_words[] = {
@@ -23,5 +22,4 @@ void node_follow_twin(struct node *node) {
     if (twin == node->twin || node->closing) return;
     node->twin = twin;
     node_log(twin == TWIN_NONE ? LOG_INFO : LOG_ERROR, "%s", twin_words[twin]);
-    transport_stand_back(node->transport, node_is_silent(node));
 }

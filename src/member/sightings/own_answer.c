@@ -41,8 +41,7 @@ static void own_answer_put_end(struct own_answer *answer, const struct own_topic
     text_put(&answer->text, update->changes.data, update->changes.bytes);
     own_answer_put_frame(answer, update, own_update_put_end);
     if (answer->is_second)
-        own_overrides_put(&topic->overrides, update->topic, answer->overrides_since, answer->has_all_origins,
-                          &answer->text);
+        own_overrides_put(&topic->overrides, update->topic, answer->overrides_since, &answer->text);
 }
 
 void own_answer_put_changes(struct own_answer *answer, const struct own_topic *topic,

@@ -10,8 +10,7 @@
 
 /* Of one request. Starts zeroed, but for what the host asks; the caller frees the text. */
 struct own_answer {
-    bool is_second;       /* in version 2, which the overrides follow */
-    bool has_all_origins; /* of overrides; otherwise those that 0.4.0 knows */
+    bool is_second; /* in version 2, which the overrides follow */
     uint64_t overrides_since;
     uint64_t from; /* the position at which the whole list was begun; 0: it was not */
     struct own_cursor cursor;

@@ -20,7 +20,6 @@ enum {
 
 void own_ends_note(struct own_topic *topic, const struct subject *subject, uint64_t now_s, bool is_lift) {
     struct override_set *set = is_lift ? &topic->ends.lifted : &topic->ends.over;
-    if (is_lift) topic->ends.lifted_s = num_max_u64(topic->ends.lifted_s, now_s);
     if (is_lift || set->count < ENDS_OVER_MAX) override_set_add_subject(set, subject, ALLOW_EXACT, now_s);
 }
 
@@ -71,12 +70,8 @@ static void ends_judge(struct ends_round *round, const struct override *end) {
     const struct ends_standing standing = ends_look(round, end);
     uint64_t base_s = num_max_u64(round->now_s, round->state_s), time_s = end->time_s;
     if (standing.is_banned || (standing.is_listed_by_others && round->is_running)) return;
-    round->topic->ends.awaits_retraction |= standing.is_reported;
     if (standing.is_reported && time_s < base_s + ENDS_FAR_S / 2) time_s = base_s + ENDS_FAR_S;
-    if (!standing.is_reported && time_s > base_s + OWN_ENDS_LEAD_S) {
-        time_s = base_s + OWN_ENDS_LEAD_S;
-        round->topic->ends.freed_height = machine_height(fleet_machine(round->fleet));
-    }
+    if (!standing.is_reported && time_s > base_s + OWN_ENDS_LEAD_S) time_s = base_s + OWN_ENDS_LEAD_S;
     override_set_add_copy(&round->next, end, time_s);
 }
 
@@ -123,7 +118,6 @@ static void ends_review_lifted(struct ends_round *round) {
     ends->has_begun |= !round->fleet->is_unusable;
     for (size_t i = 0; i < ends->lifted.count; i++) {
         ends->lifted.at[i].time_s += OWN_ENDS_LEAD_S;
-        ends->freed_height = machine_height(fleet_machine(round->fleet));
         ends_judge(round, &ends->lifted.at[i]);
     }
     override_set_free(&ends->lifted);
@@ -149,7 +143,6 @@ bool own_ends_renew(struct fleet *fleet, struct own_topic *topic, struct overrid
                                .is_running = fleet->ports.may_submit(fleet->ports.context)};
     bool has_news = ends->height != machine_height(machine) || ends->was_running != round.is_running;
     bool lags = ends_watch_certificates(fleet, ends);
-    ends->awaits_retraction &= !has_news;
     ends_review_told(&round, has_news);
     ends_review_over(&round, lags);
     ends_review_lifted(&round);

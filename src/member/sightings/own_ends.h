@@ -24,9 +24,6 @@ struct own_ends {
     bool is_overtaken;               /* a ban has followed one that was told */
     uint64_t height, state_s, now_s; /* at the last renewal */
     uint64_t certified_height, certified_ms;
-    uint64_t lifted_s;      /* when it has last heard of a lift */
-    bool awaits_retraction; /* the state still has the report of an end */
-    uint64_t freed_height;  /* otherwise, a list of this height has none */
 };
 
 void own_ends_note(struct own_topic *topic, const struct subject *subject, uint64_t now_s, bool is_lift);

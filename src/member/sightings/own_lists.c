@@ -120,7 +120,7 @@ static bool own_round_read_record(const struct own_round *round, const struct it
     return true;
 }
 
-/* For hosts of 0.3.0, which get no overrides, the list itself has an objection that the group lacks. Returns the source that this
+/* For readers of version 1, which get no overrides, the list itself has an objection that the group lacks. Returns the source that this
  * speaks for, or 0. */
 static uint64_t own_round_read_objection(const struct own_round *round, const struct item_subject *name) {
     static const int64_t ratios[HYPOTHESES_MAX - 1] = {-ITEM_LIMIT_QUANTA};

@@ -133,22 +133,16 @@ static bool own_overrides_has_position(const struct own_overrides *overrides, ui
     return position == overrides->floor || overrides->journal.data[position - overrides->floor - 1] == '\n';
 }
 
-void own_overrides_put(const struct own_overrides *overrides, struct slice topic, uint64_t since,
-                       bool has_all_origins, struct text *text) {
+void own_overrides_put(const struct own_overrides *overrides, struct slice topic, uint64_t since, struct text *text) {
     const struct overrides_update update = {.topic = topic,
                                             .since = own_overrides_has_position(overrides, since) ? since : 0,
                                             .position = own_overrides_position(overrides)};
     text->is_unbounded = true;
     overrides_update_put_head(text, &update);
     if (update.since == 0) {
-        override_sets_put(text, overrides->sets, has_all_origins ? OVERRIDE_ORIGINS : OVERRIDE_FIRST_ORIGINS);
+        override_sets_put(text, overrides->sets);
     } else if (since < update.position) {
-        const struct slice lines =
-            slice_of(overrides->journal.data + (since - overrides->floor), (size_t)(update.position - since));
-        if (has_all_origins)
-            text_put(text, lines.data, lines.bytes);
-        else
-            override_put_first_origins(text, lines);
+        text_put(text, overrides->journal.data + (since - overrides->floor), (size_t)(update.position - since));
     }
     overrides_update_put_end(text, &update);
 }

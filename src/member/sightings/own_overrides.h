@@ -36,8 +36,7 @@ bool own_overrides_renew(struct fleet *fleet, struct own_topic *topic, const str
 bool own_overrides_renew_seen(struct fleet *fleet, struct own_topic *topic, const struct allowlist *allowed,
                               struct slice text);
 /* Writes the update for a host at that position: the changes if the journal has them, and otherwise all. */
-void own_overrides_put(const struct own_overrides *overrides, struct slice topic, uint64_t since,
-                       bool has_all_origins, struct text *text);
+void own_overrides_put(const struct own_overrides *overrides, struct slice topic, uint64_t since, struct text *text);
 void own_overrides_free(struct own_overrides *overrides);
 
 #endif

@@ -13,6 +13,7 @@
 static const char valid_from[] = "19500101000000Z";
 static const char valid_until[] = "99991231235959Z";
 static const char common_name[] = "credimus";
+/* 0.9.0 defers no write until all its peers have said this. */
 static const char early_votes[] = "early votes";
 static const char rules_prefix[] = "rules ";
 enum { PREFIX_BYTES = sizeof rules_prefix - 1, RULES_TEXT_BYTES = 24, RULES_DIGITS_MAX = 9 };
@@ -64,10 +65,6 @@ uint64_t certificate_run_of(const X509 *certificate) {
     uint64_t run;
     return ASN1_INTEGER_get_uint64(&run, X509_get0_serialNumber(certificate)) == 1 && run >= CERTIFICATE_RUN_MIN ? run
                                                                                                                  : 0;
-}
-
-bool certificate_early_votes(const X509 *certificate) {
-    return slice_equal(x509_subject(certificate, NID_organizationalUnitName), slice_of_text(early_votes));
 }
 
 void certificate_release(const X509 *certificate, char ret_version[CERTIFICATE_VERSION_BYTES]) {

@@ -1,13 +1,11 @@
 /* The self-signed X.509 v3 certificate that carries a member's Ed25519 key into TLS (RFC 8410). Its dates are
  * constants, since they are never checked.
  *
- * The organisation advertises the newest supported rules (base/rules.h): "rules 2". The first release has no such field
- * and ignores it, whereas it would refuse an unknown frame.
+ * The organisation advertises the newest supported rules (base/rules.h): "rules 12".
  *
- * The description is the owner's release. It is no part of the comment, whose end earlier releases take for an address.
+ * The description is the owner's release.
  *
- * The serial number is the owner's **run**: a random number that tells its process from another with the same key. Earlier
- * releases have 1 there.
+ * The serial number is the owner's **run**: a random number that tells its process from another with the same key.
  *
  * The comment holds the owner's clock and self-description: "1767323045000006 words". It only helps operators diagnose
  * connection problems. */
@@ -36,8 +34,6 @@ uint64_t certificate_run_of(const X509 *certificate);
 
 /* The newest rules that the owner knows: RULES_FIRST when the certificate does not say. Any certificate will do. */
 uint32_t certificate_rules(const X509 *certificate);
-/* Whether its organisational unit says "early votes": the owner copes with votes that are not durable yet. */
-bool certificate_early_votes(const X509 *certificate);
 /* The release that the owner claims: a digit, then letters, digits, '.', '+' and '-'. Empty if it is anything else. */
 void certificate_release(const X509 *certificate, char ret_version[CERTIFICATE_VERSION_BYTES]);
 

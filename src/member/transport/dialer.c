@@ -90,7 +90,6 @@ void dialer_dial(struct transport_peer *peer) {
     struct transport *transport = peer->transport;
     if (transport->closing || !peer->known || peer->link != NULL || peer->attempt != NULL) return;
     if (peer->listed.port == 0 && peer->announced.port == 0) return;
-    if (transport->stands_back && peer->lacks_run) return;
     struct link *link = link_new(transport, peer);
     if (link == NULL) {
         dialer_schedule(peer, false);

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 
 #include "base/check.h"
+#include "base/rules.h"
 #include "transport/listener.h"
 #include "transport/peers.h"
 #include "transport/state.h"
@@ -96,7 +97,7 @@ static void link_change_identity(const struct link *link, enum link_state before
 /* Records why an outgoing handshake failed. The dialler handles earlier failures. */
 static void link_note_trouble(const struct link *link, enum link_state before, enum status why) {
     bool proving = before == LINK_HANDSHAKING || before == LINK_GREETING;
-    if (!link->dialled || !proving || why == STATUS_OK) return;
+    if (!link->dialled || !proving || why == STATUS_OK || why == STATUS_OLDER_RELEASE) return;
     /* We learn that our key was rejected only after our side of the handshake. */
     bool is_refused = why == STATUS_NOT_ALLOWED || before == LINK_GREETING;
     link->peer->info.trouble = why == STATUS_CONFLICT ? TROUBLE_OTHER_KEY
@@ -185,6 +186,11 @@ static void link_on_proved(struct link *link) {
     CHECK(link->peer != NULL);
     if (!tls_speaks_credimus(link->session)) {
         link_end(link, STATUS_BAD_FORMAT);
+        return;
+    }
+    if (tls_peer_rules(link->session) < OLDEST_PEER_RULES) {
+        if (link->peer->link == NULL) link->peer->info.trouble = TROUBLE_OLDER;
+        link_end(link, STATUS_OLDER_RELEASE);
         return;
     }
     if (link->dialled) {

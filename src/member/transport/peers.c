@@ -156,9 +156,8 @@ static bool peers_prevails(const struct link *link) {
 void peers_on_link_up(struct link *link) {
     struct transport_peer *peer = link->peer;
     if (waiting_begin(link)) return;
-    peer->lacks_run = link->run == 0;
     bool has_crossed = peer->link != NULL && peers_prevails(peer->link) && link->opened_at_ms <= peer->up_at_ms;
-    if (has_crossed || (link->transport->stands_back && peer->lacks_run))
+    if (has_crossed)
         link_end(link, STATUS_OK);
     else
         peers_take_link(link);
@@ -178,7 +177,6 @@ void peers_take_link(struct link *link) {
     if (link->dialled) peer->announced_is_next = link->is_announced;
     peer->up_at_ms = uv_now(link->transport->loop);
     peer->rules = tls_peer_rules(link->session);
-    peer->early_votes = tls_peer_early_votes(link->session);
     peers_read_info(peer, link);
     peer->stats.links += 1;
     transport_tell_link(link->transport, peer->number, true);

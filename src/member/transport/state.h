@@ -32,10 +32,8 @@ struct transport_peer {
     struct link *link;      /* up, or NULL */
     struct link *attempt;   /* being dialled, or NULL */
     struct link *waiting;   /* up, but of another process than `link` (transport/waiting.h); or NULL */
-    bool lacks_run;         /* as of its last link */
     struct transport_peer_info info;
     uint32_t rules;             /* newest supported, as of its last link; 0: never linked */
-    bool early_votes;           /* supported, as of that link */
     uint64_t up_at_ms;          /* when the link came up, by the loop's clock */
     uint64_t backoff_ms;        /* before the next dial but one */
     enum tls_identity identity; /* to be shown with the next dial */
@@ -61,7 +59,6 @@ struct transport {
     uint32_t unflushed; /* frames wait only for members below this number */
     size_t parts;       /* handles and links that libuv still knows; the last one frees the transport */
     bool closing;
-    bool stands_back;
     void (*closed)(void *context);
     void *closed_context;
     struct link *half_open_oldest;

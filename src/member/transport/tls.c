@@ -150,11 +150,6 @@ uint32_t tls_peer_rules(const SSL *session) {
     return certificate != NULL ? certificate_rules(certificate) : RULES_FIRST;
 }
 
-bool tls_peer_early_votes(const SSL *session) {
-    const X509 *certificate = SSL_get0_peer_certificate(session);
-    return certificate != NULL && certificate_early_votes(certificate);
-}
-
 uint64_t tls_peer_run(const SSL *session) {
     const X509 *certificate = SSL_get0_peer_certificate(session);
     return certificate != NULL ? certificate_run_of(certificate) : 0;

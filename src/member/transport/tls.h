@@ -55,7 +55,6 @@ SSL *tls_session(const struct tls *tls, enum tls_identity identity, struct pipe 
 
 /* Which rules the other end of a finished handshake knows (transport/certificate.h). */
 uint32_t tls_peer_rules(const SSL *session);
-bool tls_peer_early_votes(const SSL *session);
 uint64_t tls_peer_run(const SSL *session);
 
 /* The peer's clock lead at the start of the handshake, minus its duration, and the peer's self-description. False if it

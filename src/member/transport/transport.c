@@ -175,23 +175,14 @@ void transport_set_words(struct transport *transport, const char *words) {
     (void)snprintf(transport->tls.words, sizeof transport->tls.words, "%s", words);
 }
 
-void transport_stand_back(struct transport *transport, bool stands_back) {
-    transport->stands_back = stands_back;
-    for (uint32_t number = 0; number < MEMBERS_MAX && !transport->closing; number++) {
-        struct transport_peer *peer = peers_find(transport, number);
-        if (peer == NULL || !peer->lacks_run) continue;
-        if (stands_back && peer->link != NULL) link_end(peer->link, STATUS_OK);
-        if (!stands_back) dialer_resume(peer);
-    }
-}
-
 void transport_peer_info(const struct transport *transport, uint32_t member, struct transport_peer_info *ret_info) {
     *ret_info = (struct transport_peer_info){0};
     if (member >= MEMBERS_MAX || !transport->peers[member].known) return;
     const struct transport_peer *peer = &transport->peers[member];
     *ret_info = peer->info;
     bool is_reachable = peer->listed.port != 0 || peer->announced.port != 0;
-    if (peer->link == NULL && !is_reachable) ret_info->trouble = TROUBLE_NO_ADDRESS;
+    if (peer->link == NULL && !is_reachable && peer->info.trouble != TROUBLE_OLDER)
+        ret_info->trouble = TROUBLE_NO_ADDRESS;
 }
 
 /* `last` is the queue that last took this frame, or NULL. */
@@ -255,10 +246,6 @@ bool transport_link_address(const struct transport *transport, uint32_t member,
     const char *address = transport->peers[member].link->address;
     (void)snprintf(ret_address, TRANSPORT_HOST_BYTES, "%.*s", (int)strcspn(address, " "), address);
     return true;
-}
-
-bool transport_early_votes(const struct transport *transport, uint32_t member) {
-    return member < MEMBERS_MAX && transport->peers[member].early_votes;
 }
 
 uint32_t transport_rules(const struct transport *transport, uint32_t member) {

@@ -69,7 +69,8 @@ struct transport_callbacks {
      *   TRUNCATED       closed before authenticating     TOO_MANY     too many bytes before authenticating
      *   UNAVAILABLE     authentication timed out         BUSY         evicted by newer connections
      *   TOO_LARGE       a frame above FRAME_BYTES_MAX    BAD_VALUE    an empty frame, or no greeting
-     *   DUPLICATE       it waits, since another process with its key has the link */
+     *   DUPLICATE       it waits, since another process with its key has the link
+     *   OLDER_RELEASE   it runs a release before OLDEST_PEER_RELEASE */
     void (*on_refused)(void *context, const char *peer_address, enum status why);
 };
 
@@ -142,9 +143,6 @@ enum status transport_set_identity(struct transport *transport, const uint8_t *s
 enum { TRANSPORT_WORDS_BYTES = 512, TRANSPORT_VERSION_BYTES = 32 };
 void transport_set_words(struct transport *transport, const char *words);
 
-/* While it stands back, it keeps no link with a release that would take the link of another process for this one's. */
-void transport_stand_back(struct transport *transport, bool stands_back);
-
 /* Why there is no link to a member. */
 enum transport_trouble {
     TROUBLE_NONE,         /* there is one, or nothing is known yet */
@@ -156,6 +154,7 @@ enum transport_trouble {
     TROUBLE_OTHER_KEY,    /* the listener has a different key */
     TROUBLE_REFUSED,      /* it rejects this member's key */
     TROUBLE_OUT_OF_SCOPE, /* the address that it announced may not be dialled */
+    TROUBLE_OLDER,        /* it runs a release before OLDEST_PEER_RELEASE */
 };
 struct transport_peer_info {
     enum transport_trouble trouble;
@@ -198,8 +197,6 @@ bool transport_link_address(const struct transport *transport, uint32_t member,
 
 /* The newest rules (base/rules.h) that the member advertised on its last link; 0 if it never connected. */
 uint32_t transport_rules(const struct transport *transport, uint32_t member);
-/* Whether it said then that it understands early votes (docs/trust/protocol.md 11). */
-bool transport_early_votes(const struct transport *transport, uint32_t member);
 
 /* UNKNOWN_MEMBER: no such member, or this one itself. */
 enum status transport_stats(const struct transport *transport, uint32_t member,

@@ -10,7 +10,7 @@
 /* By then a link that was only half open has been replaced. */
 enum { KNOCKS_BEFORE_LOG = PRESENCE_SILENCE_US / PRESENCE_KNOCK_US + 2 };
 
-/* Earlier releases show no run, and would take a presence for a fault of its sender. */
+/* A process that hides its run takes no part in this. */
 static void waiting_send(struct link *link, struct slice frame) {
     if (link == NULL || link->run == 0 || queue_put(&link->urgent, frame, TRANSPORT_URGENT_BYTES) != STATUS_OK)
         return;

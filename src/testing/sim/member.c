@@ -217,7 +217,6 @@ static void body_start(struct sim_member *body) {
         bool up = peer != body->number && sim->members[peer].replica != NULL;
         if (up && sim_link_up(sim, body->number, peer)) replica_on_link(replica, sim_time(body), peer, true);
         replica_on_rules(replica, peer, RULES_NEWEST);
-        replica_on_early_votes(replica, peer, true);
     }
     sim_fleet_start(body);
     sim_after_input(body);

@@ -70,16 +70,6 @@ static void cause_of_a_later_release_then_shown_without_a_way_out(void **state) 
                       1, "  moon\n    m0: full?[2J\n");
 }
 
-static void member_of_an_earlier_release_then_by_its_fields(void **state) {
-    (void)state;
-    char *text =
-        print_all(causes_print,
-                  (const char *const[]){"{\"recovering\": false, \"lane_closed\": true, \"diverged\": false}"}, 1);
-    assert_non_null(strstr(text, "LANE CLOSED\n    m0\n"));
-    assert_null(strstr(text, "FORGOT"));
-    free(text);
-}
-
 /* Each knows other proofs, and m1 knows of one against m2: it is m2 that is named. */
 static void proofs_then_counted_against_the_accused(void **state) {
     (void)state;
@@ -104,7 +94,6 @@ int main(void) {
         cmocka_unit_test(no_cause_then_nothing),
         cmocka_unit_test(same_cause_of_two_members_then_one_way_out),
         cmocka_unit_test(cause_of_a_later_release_then_shown_without_a_way_out),
-        cmocka_unit_test(member_of_an_earlier_release_then_by_its_fields),
         cmocka_unit_test(proofs_then_counted_against_the_accused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

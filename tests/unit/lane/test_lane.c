@@ -365,8 +365,7 @@ static void another_owner_then_it_may_refer_to_what_the_last_one_did(void **stat
     desk_free(desk);
 }
 
-/* The first release holds the last owner's references against the next one. */
-static void another_owner_then_it_refers_to_nothing_that_was_executed_before(void **state) {
+static void another_owner_then_it_refers_to_all_other_lanes_again(void **state) {
     (void)state;
     struct desk *desk = desk_new(4);
     struct header next;
@@ -381,11 +380,6 @@ static void another_owner_then_it_refers_to_nothing_that_was_executed_before(voi
     desk_add(desk, 2, 2);
     lanes_next_header(&desk->lanes, 3, WALL_US, &next);
     assert_int_equal(next.deps_count, 2);
-    desk->lanes.spares_first_release = true;
-    lanes_next_header(&desk->lanes, 3, WALL_US, &next);
-    assert_int_equal(next.deps_count, 1);
-    assert_int_equal(next.deps[0].member, 2);
-    assert_int_equal(next.deps[0].seq, 2);
     desk_free(desk);
 }
 
@@ -475,7 +469,7 @@ int main(void) {
         cmocka_unit_test(executed_long_ago_then_the_ledger_is_asked),
         cmocka_unit_test(next_header_then_it_names_the_lanes_that_moved_and_is_accepted),
         cmocka_unit_test(another_owner_then_it_may_refer_to_what_the_last_one_did),
-        cmocka_unit_test(another_owner_then_it_refers_to_nothing_that_was_executed_before),
+        cmocka_unit_test(another_owner_then_it_refers_to_all_other_lanes_again),
         cmocka_unit_test(peers_acknowledge_then_holders_are_counted_and_older_tips_ignored),
         cmocka_unit_test(peer_acknowledges_another_version_then_it_does_not_count),
         cmocka_unit_test(batches_executed_in_the_middle_then_links_and_frontier_stay),

@@ -437,13 +437,12 @@ static void turn_run_instantly(void) {
     } while (turn_anybody_is_busy());
 }
 
-/* Commits of the asking member until its question has a certificate, when `modern` members understand early votes. */
+/* Commits of the asking member until its question has a certificate, when `modern` members have shown their release. */
 static unsigned turn_commits_for_an_item(uint32_t modern, const char *title) {
     struct replica_status status;
-    for (uint32_t i = 0; i < MEMBERS * MEMBERS; i++) {
-        replica_on_rules(world->members[i / MEMBERS].turn.replica, i % MEMBERS, RULES_NEWEST);
-        replica_on_early_votes(world->members[i / MEMBERS].turn.replica, i % MEMBERS, i % MEMBERS < modern);
-    }
+    for (uint32_t i = 0; i < MEMBERS * MEMBERS; i++)
+        replica_on_rules(world->members[i / MEMBERS].turn.replica, i % MEMBERS,
+                         i % MEMBERS < modern ? RULES_NEWEST : 0);
     turn_run_instantly();
     unsigned before = world->members[0].commits;
     struct question_id id = turn_test_ask(0, title);
@@ -462,7 +461,7 @@ static void all_understand_early_votes_then_an_item_takes_three_commits(void **s
     (void)turn_test_ask(0, "reserves the next view");
     turn_test_run(1100000);
     assert_int_equal(turn_commits_for_an_item(MEMBERS, "all are up to date"), 3);
-    assert_true(turn_commits_for_an_item(MEMBERS - 1, "one runs an older release") >= 5);
+    assert_true(turn_commits_for_an_item(MEMBERS - 1, "one has never had a link") >= 5);
 }
 
 static void certificate_that_nobody_awaits_is_committed_a_little_later(void **state) {

@@ -17,120 +17,11 @@
 #include "base/limits.h"
 #include "base/rules.h"
 #include "nodes.h"
+#include "rogue.h"
 #include "transport/pipe.h"
 #include "transport/state.h"
 #include "transport/tls.h"
 #include "transport/transport.h"
-
-/* Someone who speaks TCP, and TLS when it has a session, without being a transport. */
-struct rogue {
-    uv_tcp_t tcp;
-    uv_connect_t connect;
-    uv_write_t write;
-    struct tls tls;
-    struct pipe pipe;
-    SSL *session;
-    struct slice words; /* said once connected, or once the handshake is over */
-    bool deaf;          /* reads nothing once the handshake is over */
-    bool proved;
-    bool ended; /* by the other end */
-    bool gone;
-    uint8_t input[65536];
-};
-
-static enum status believe_anyone(void *session_context, const uint8_t *key) {
-    (void)session_context;
-    return key != NULL ? STATUS_OK : STATUS_BAD_KEY;
-}
-
-static void rogue_say(struct rogue *rogue, struct slice words) {
-    /* libuv's buffers serve reading too, hence not const; writing leaves them alone. */
-    uv_buf_t buffer = uv_buf_init(NULL, (unsigned int)words.bytes);
-    memcpy(&buffer.base, &words.data, sizeof buffer.base);
-    int written = uv_try_write((uv_stream_t *)&rogue->tcp, &buffer, 1);
-    if (written >= 0) assert_int_equal(written, words.bytes);
-}
-
-static void rogue_advance(struct rogue *rogue) {
-    if (rogue->session == NULL) return;
-    ERR_clear_error();
-    if (!rogue->proved && SSL_do_handshake(rogue->session) == 1) {
-        rogue->proved = true;
-        if (rogue->words.bytes > 0) {
-            assert_int_equal(SSL_write(rogue->session, rogue->words.data, (int)rogue->words.bytes),
-                             rogue->words.bytes);
-        }
-        if (rogue->deaf) uv_read_stop((uv_stream_t *)&rogue->tcp);
-    }
-    rogue_say(rogue, slice_of(rogue->pipe.output, rogue->pipe.output_bytes));
-    rogue->pipe.output_bytes = 0;
-}
-
-static void rogue_on_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret_room) {
-    (void)suggested;
-    struct rogue *rogue = handle->data;
-    *ret_room = uv_buf_init((char *)rogue->input, sizeof rogue->input);
-}
-
-static void rogue_on_read(uv_stream_t *stream, ssize_t bytes, const uv_buf_t *room) {
-    struct rogue *rogue = stream->data;
-    if (bytes < 0) {
-        rogue->ended = true;
-        uv_read_stop(stream);
-        return;
-    }
-    rogue->pipe.input = slice_of(room->base, (size_t)bytes);
-    rogue_advance(rogue);
-}
-
-static void rogue_on_connected(uv_connect_t *request, int result) {
-    struct rogue *rogue = request->data;
-    if (result == UV_ECANCELED) return;
-    assert_int_equal(result, 0);
-    uv_read_start((uv_stream_t *)&rogue->tcp, rogue_on_room, rogue_on_read);
-    if (rogue->session == NULL && rogue->words.bytes > 0) rogue_say(rogue, rogue->words);
-    rogue_advance(rogue);
-}
-
-static struct rogue *rogue_new(void) {
-    struct rogue *rogue = calloc(1, sizeof *rogue);
-    rogue->tcp.data = rogue->connect.data = rogue;
-    assert_int_equal(uv_tcp_init(&loop, &rogue->tcp), 0);
-    return rogue;
-}
-
-/* One with a TLS client, identified by the key of `as`. */
-static struct rogue *rogue_as(const struct test_node *as) {
-    struct rogue *rogue = rogue_new();
-    assert_int_equal(tls_open(&rogue->tls, as->secret, NULL, believe_anyone), STATUS_OK);
-    rogue->session = tls_session(&rogue->tls, TLS_OWN, &rogue->pipe, true, rogue);
-    assert_non_null(rogue->session);
-    return rogue;
-}
-
-static void rogue_dial(struct rogue *rogue, const struct test_node *node) {
-    struct sockaddr_in address;
-    assert_int_equal(uv_ip4_addr("127.0.0.1", transport_port(node->transport), &address), 0);
-    assert_int_equal(
-        uv_tcp_connect(&rogue->connect, &rogue->tcp, (const struct sockaddr *)&address, rogue_on_connected), 0);
-}
-
-static void rogue_on_gone(uv_handle_t *handle) { ((struct rogue *)handle->data)->gone = true; }
-
-static bool rogue_is_gone(const void *context) { return ((const struct rogue *)context)->gone; }
-
-static bool rogue_is_ended(const void *context) { return ((const struct rogue *)context)->ended; }
-
-static bool rogue_is_proved(const void *context) { return ((const struct rogue *)context)->proved; }
-
-static void rogue_free(struct rogue *rogue) {
-    uv_close((uv_handle_t *)&rogue->tcp, rogue_on_gone);
-    run_until(rogue_is_gone, rogue);
-    SSL_free(rogue->session);
-    tls_close(&rogue->tls);
-    pipe_clear(&rogue->pipe);
-    free(rogue);
-}
 
 static bool has_refused(const void *context) { return ((const struct test_node *)context)->refused > 0; }
 
@@ -428,6 +319,33 @@ static void client_with_other_rules_then_refused(void **state) {
     SSL_certs_clear(nameless->session);
     expect_handshake_refused(nameless, STATUS_BAD_FORMAT);
     assert_int_equal(nodes[1].ups[0], 0);
+}
+
+static struct rogue *rogue_with_rules(const char *rules) {
+    struct rogue *rogue = rogue_as(&nodes[0]);
+    EVP_PKEY *key = rogue->tls.identities[TLS_OWN].key;
+    X509 *certificate = certificate_make(key, CERTIFICATE_RUN_MIN, 1, "");
+    X509_NAME *name = X509_get_subject_name(certificate);
+    X509_NAME_ENTRY_free(X509_NAME_delete_entry(name, X509_NAME_get_index_by_NID(name, NID_organizationName, -1)));
+    assert_int_equal(X509_NAME_add_entry_by_txt(name, "O", MBSTRING_ASC, (const uint8_t *)rules, -1, -1, 0), 1);
+    assert_true(X509_sign(certificate, key, NULL) > 0);
+    assert_int_equal(SSL_use_certificate(rogue->session, certificate), 1);
+    X509_free(certificate);
+    return rogue;
+}
+
+static void release_before_the_oldest_peer_then_refused_and_named(void **state) {
+    (void)state;
+    node_open(&nodes[1], 0);
+    node_introduce(&nodes[1], 2);
+    expect_handshake_refused(rogue_with_rules("rules 11"), STATUS_OLDER_RELEASE);
+    assert_int_equal(trouble_of(&nodes[1], 0), TROUBLE_OLDER);
+    assert_int_equal(nodes[1].ups[0], 0);
+    struct rogue *upgraded = rogue_with_rules("rules 12");
+    rogue_dial(upgraded, &nodes[1]);
+    wait_for_link(&nodes[1], 0, true);
+    assert_int_equal(trouble_of(&nodes[1], 0), TROUBLE_NONE);
+    rogue_free(upgraded);
 }
 
 static void garbage_on_the_port_then_refused_and_others_go_on(void **state) {
@@ -859,6 +777,7 @@ int main(void) {
         TRANSPORT_TEST(lower_number_can_not_dial_then_the_higher_does),
         TRANSPORT_TEST(own_key_dials_then_refused),
         TRANSPORT_TEST(client_with_other_rules_then_refused),
+        TRANSPORT_TEST(release_before_the_oldest_peer_then_refused_and_named),
         TRANSPORT_TEST(garbage_on_the_port_then_refused_and_others_go_on),
         TRANSPORT_TEST(connection_closed_before_proof_then_truncated),
         TRANSPORT_TEST(connection_that_stays_silent_then_ended),

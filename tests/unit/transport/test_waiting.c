@@ -71,29 +71,12 @@ static void partner_has_not_read_the_first_then_that_is_no_silence(void **state)
     assert_int_equal(partner->downs[0], 0);
 }
 
-static void stands_back_then_no_link_with_an_earlier_release(void **state) {
-    (void)state;
-    node_open(first, 0);
-    node_open(partner, 0);
-    partner->transport->tls.run = 0;
-    node_introduce(partner, 2);
-    node_introduce(first, 2);
-    wait_for_link(first, 1, true);
-    transport_stand_back(first->transport, true);
-    wait_for_link(partner, 0, false);
-    run_turns(50);
-    assert_int_equal(first->ups[1], 1);
-    transport_stand_back(first->transport, false);
-    wait_for_link(first, 1, true);
-}
-
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(first_is_alive_then_only_presences_pass, setup, teardown),
         cmocka_unit_test_setup_teardown(first_is_silent_then_the_second_takes_over_with_its_first_frame, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(partner_has_not_read_the_first_then_that_is_no_silence, setup, teardown),
-        cmocka_unit_test_setup_teardown(stands_back_then_no_link_with_an_earlier_release, setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -229,19 +229,13 @@ static uint32_t spot_member_count_unanswered(const struct spot_group *group) {
     return count;
 }
 
-/* Takes the body. An older member knows no doubts, and says so before it does anything. */
+/* Takes the body. */
 static enum status spot_member_send(struct spot_group *group, json_t *body, struct reply *reply) {
     struct importer *importer = &group->session->run.importer;
     if (option_given(group->session->run.invocation, SPOT_INSIST))
         return spot_member_call(group, "/answers?ack=committed", body, reply);
-    const enum status status = spot_member_call(group, "/answers?ack=committed&doubt=true", json_incref(body), reply);
+    const enum status status = spot_member_call(group, "/answers?ack=committed&doubt=true", body, reply);
     const char *said = status != STATUS_OK ? importer->error.text : "", *doubt = strstr(said, "doubtful answers:");
-    if (strstr(said, "doubt: there is no such argument") != NULL) {
-        importer_note(importer,
-                      "this member's release can't hold the answers against the votes before it sends them");
-        return spot_member_call(group, "/answers?ack=committed", body, reply);
-    }
-    json_decref(body);
     return doubt == NULL
                ? status
                : importer_fail(
@@ -287,10 +281,6 @@ enum status spot_member_abandon(struct spot_group *group) {
     group->number = (uint64_t)reply_whole(reply.json, "open");
     if (status == STATUS_OK && group->number == 0)
         status = importer_fail(importer, STATUS_NOT_FOUND, "this jury has no open spot check");
-    const json_t *open = json_array_get(json_object_get(reply.json, "spot_checks"), 0);
-    if (status == STATUS_OK && json_object_get(open, "abandoned_by") == NULL)
-        status = importer_fail(importer, STATUS_OLDER_RULES,
-                               "abandoning a spot check needs rules 12, which this member's release does not know");
     if (status == STATUS_OK) status = spot_member_call(group, "/abandon?ack=committed", json_object(), &reply);
     if (status == STATUS_OK && reply.status == 202)
         status = importer_fail(importer, STATUS_NOT_FINAL,

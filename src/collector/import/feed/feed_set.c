@@ -43,20 +43,14 @@ struct set_run {
 
 /* The state of things. */
 
-/* A member of release 0.4 does not tell its allow list. */
 static enum status set_ask_allowed(struct set_run *set) {
     struct importer *importer = set->run->convert.importer;
     struct reply reply;
-    enum status status = importer_demand_text(importer, "/v1/allowed", slice_of(NULL, 0), NULL, &reply);
-    if (status == STATUS_OK) {
-        set->allowed_digest = convert_digest(slice_of(reply.text, reply.bytes));
-        status = allowlist_unpack(&set->allowed, slice_of(reply.text, reply.bytes));
-        reply_free(&reply);
-        if (status != STATUS_OK) return importer_fail(importer, status, "the member's allow list can't be read");
-    } else if (strcmp(importer->error.name, status_name(STATUS_NOT_FOUND)) != 0) {
-        return status;
-    }
-    importer->error = (struct import_error){0};
+    TRY(importer_demand_text(importer, "/v1/allowed", slice_of(NULL, 0), NULL, &reply));
+    set->allowed_digest = convert_digest(slice_of(reply.text, reply.bytes));
+    enum status status = allowlist_unpack(&set->allowed, slice_of(reply.text, reply.bytes));
+    reply_free(&reply);
+    if (status != STATUS_OK) return importer_fail(importer, status, "the member's allow list can't be read");
     allowlist_settle(&set->allowed);
     return STATUS_OK;
 }

@@ -234,19 +234,15 @@ static enum status dossiers_look_up_all(const struct dossiers *dossiers, const c
     return STATUS_OK;
 }
 
-/* Reads the group's questions or looks the subjects up, whichever is less work. An older member can only list them. */
+/* Reads the group's questions or looks the subjects up, whichever is less work. */
 enum status dossiers_use_titles(struct dossiers *dossiers) {
-    struct importer *importer = dossiers->destination->importer;
     struct dossiers_page page = {.visit = dossiers_consider};
     uint64_t wanted = 0;
     for (uint32_t i = 0; i < dossiers->count; i++) wanted += dossiers->list[i].question[0] == '\0';
     if (wanted == 0) return STATUS_OK;
     TRY(dossiers_read_page(dossiers, "/v1/questions?limit=50", slice_of(NULL, 0), &page));
-    if (page.next[0] != '\0' && page.matched * DOSSIERS_LOOKUPS_PER_QUESTION > wanted) {
-        enum status status = dossiers_look_up_all(dossiers, "/v1/lookup?limit=1000", false, dossiers_consider);
-        if (status == STATUS_OK || strcmp(importer->error.name, status_name(STATUS_NOT_FOUND)) != 0) return status;
-        importer->error = (struct import_error){0};
-    }
+    if (page.next[0] != '\0' && page.matched * DOSSIERS_LOOKUPS_PER_QUESTION > wanted)
+        return dossiers_look_up_all(dossiers, "/v1/lookup?limit=1000", false, dossiers_consider);
     while (page.next[0] != '\0')
         TRY(dossiers_read_page(dossiers, "/v1/questions?limit=1000", slice_of(NULL, 0), &page));
     return STATUS_OK;

@@ -8,25 +8,15 @@
 
 /* A host that waits for changes comes back every 20 seconds. After a start, all have called within the second span. */
 enum { APPLIED_SILENT_US = 30 * 1000000, APPLIED_START_US = 15 * 1000000 };
-/* `unban` waits no longer. */
-enum { APPLIED_OLDER_S = 12 };
 enum { APPLIED_NAMED_VISITS = FOLLOWERS_SET_SLOTS * FOLLOWERS_NAMED_SETS };
 
 /* A token has the last of these that one of its addresses has, since a silent one may be its former address. */
 enum applied_state { APPLIED_UNKNOWN, APPLIED_SILENT, APPLIED_ALL, APPLIED_KEEPS, APPLIED_OLDER, APPLIED_BEHIND };
 
-void applied_note(const struct request *request, struct follower_visit *visit) {
-    visit->knows_ends = request->own.has_all_origins;
+void applied_note(struct follower_visit *visit) {
     if (!visit->progress.is_applied) return;
     visit->applied_position = visit->own_position;
     visit->applied_overrides = visit->overrides_position;
-    visit->applied_height = visit->progress.height;
-}
-
-bool applied_is_awaited(struct request *request, const struct own_topic *topic) {
-    return !request->own_wanted.progress.is_applied ||
-           (request->own.is_second && !request->own.has_all_origins &&
-            http_now(request->http).wall_us / 1000000 - topic->ends.lifted_s < APPLIED_OLDER_S);
 }
 
 static bool applied_is_silent(struct http *http, const struct follower_visit *visit) {
@@ -36,45 +26,32 @@ static bool applied_is_silent(struct http *http, const struct follower_visit *vi
 /* NULL unless that slot has a host of the request's topic. */
 static const struct follower_visit *applied_host_at(struct request *request, size_t slot) {
     const struct follower_visit *visit = http_followers(request->http)->slots[slot];
-    return visit != NULL && visit->own_version > 0 && strcmp(visit->name.topic, request->topic) == 0 ? visit : NULL;
+    return visit != NULL && visit->is_host && strcmp(visit->name.topic, request->topic) == 0 ? visit : NULL;
 }
 
-bool applied_all_know_ends(struct request *request) {
-    bool has_host = false;
+bool applied_has_host(struct request *request) {
     for (size_t i = 0; i < APPLIED_NAMED_VISITS; i++) {
         const struct follower_visit *visit = applied_host_at(request, i);
-        if (visit == NULL || applied_is_silent(request->http, visit)) continue;
-        if (!visit->knows_ends) return false;
-        has_host = true;
+        if (visit != NULL && visit->obeys && !applied_is_silent(request->http, visit)) return true;
     }
-    return has_host;
+    return false;
 }
 
-/* An older host needs a list without the entry. Any other needs only that its list is not from the future of a lost history. */
+/* Of its list, a host needs only that it is not from the future of a lost history. */
 static enum applied_state applied_judge(struct http *http, const struct own_topic *topic,
-                                        const struct follower_visit *visit, bool is_outranked) {
-    bool has_word =
-        topic->freeing_passes == 0 && visit->applied_position >= topic->freed_position &&
-        visit->applied_position <= topic->shown &&
-        (visit->own_version == 1 || (visit->applied_overrides >= topic->freed_overrides &&
-                                     visit->applied_overrides <= own_overrides_position(&topic->overrides)));
-    uint64_t certified = http_certified_height(http),
-             needed = topic->ends.awaits_retraction ? machine_height(http_machine(http)) : topic->ends.freed_height;
+                                        const struct follower_visit *visit) {
+    if (!visit->obeys) return APPLIED_OLDER;
+    bool has_word = topic->freeing_passes == 0 && visit->applied_position >= topic->freed_position &&
+                    visit->applied_position <= topic->shown && visit->applied_overrides >= topic->freed_overrides &&
+                    visit->applied_overrides <= own_overrides_position(&topic->overrides);
     if (!has_word) return APPLIED_BEHIND;
-    if (visit->knows_ends)
-        return visit->height > certified && visit->progress.held.date_s > topic->freed_s + OWN_ENDS_LEAD_S &&
-                       followers_lacks_list(http, visit)
-                   ? APPLIED_BEHIND
-                   : APPLIED_ALL;
-    struct follower_visit applied = *visit;
-    if (visit->own_version > 1) applied.height = visit->applied_height;
-    bool has_list =
-        certified >= needed && visit->unapplied[0] == '\0' &&
-        ((applied.height >= needed && applied.height <= certified) || !followers_lacks_list(http, &applied));
-    return has_list && !is_outranked ? APPLIED_ALL : APPLIED_OLDER;
+    bool is_ahead = visit->height > http_certified_height(http) &&
+                    visit->progress.held.date_s > topic->freed_s + OWN_ENDS_LEAD_S &&
+                    followers_lacks_list(http, visit);
+    return is_ahead ? APPLIED_BEHIND : APPLIED_ALL;
 }
 
-void applied_put_missing(struct text *text, struct request *request, bool is_outranked, bool is_blocked) {
+void applied_put_missing(struct text *text, struct request *request, bool is_blocked) {
     static const char *const names[] = {"silent", "silent", NULL, "keeps", "older", "behind"};
     struct http *http = request->http;
     const struct own_topic *topic = own_lists_find(&http->hosts.fleet.own, slice_of_text(request->topic));
@@ -85,7 +62,7 @@ void applied_put_missing(struct text *text, struct request *request, bool is_out
     for (size_t i = 0; topic != NULL && i < APPLIED_NAMED_VISITS; i++) {
         const struct follower_visit *visit = applied_host_at(request, i);
         if (visit == NULL) continue;
-        enum applied_state state = applied_judge(http, topic, visit, is_outranked);
+        enum applied_state state = applied_judge(http, topic, visit);
         if (state != APPLIED_ALL && applied_is_silent(http, visit)) state = APPLIED_SILENT;
         if (state == APPLIED_ALL && is_blocked && visit->progress.held.kept > 0) state = APPLIED_KEEPS;
         for (uint32_t t = 0; t < table->count; t++)

@@ -77,16 +77,10 @@ static bool bans_explain_lines(struct request *request, const struct fleet_block
     for (uint32_t i = 0; i < BANS_PORTION && run->rest.bytes > 0; i++) {
         struct subject subject;
         struct blocking answer;
-        struct machine_finding finding;
         subject_of(scan_trim(scan_until(&run->rest, "\n")), &subject);
         if (subject.bytes == 0) continue;
         blocking_explain(&blocking->view, &subject, &answer);
         run->is_blocked |= answer.is_blocked;
-        run->is_outranked |= !answer.is_blocked && answer.spared.by == SPARED_BY_NOTHING &&
-                             machine_list_find(fleet_machine(blocking->fleet),
-                                               &(struct item_subject){blocking->topic.name, subject_text(&subject)},
-                                               &finding) == STATUS_OK &&
-                             finding.place == LIST_LISTED;
         /* That reads batches, so it is only for a single subject. */
         if (run->text.bytes == 0 && run->rest.bytes == 0)
             bans_name_public_lists(request, &answer.lists[BLOCKING_OWN]);
@@ -156,7 +150,7 @@ static void bans_answer(struct request *request) {
         if (run->text.bytes > 0) text_put(&text, run->text.data, run->text.bytes);
         text.failed |= run->text.failed;
         text_put_text(&text, "]");
-        if (run->text.bytes > 0) applied_put_missing(&text, request, run->is_outranked, run->is_blocked);
+        if (run->text.bytes > 0) applied_put_missing(&text, request, run->is_blocked);
     }
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);

@@ -12,8 +12,7 @@ struct bans_run {
     struct ban_survey *survey; /* owned, or NULL */
     struct text text;          /* the subjects so far */
     struct slice rest;
-    bool is_blocked;   /* one of them is */
-    bool is_outranked; /* the group lists one of them, whose ban has ended */
+    bool is_blocked; /* one of them is */
 };
 
 void bans_handle(struct request *request);

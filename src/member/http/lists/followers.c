@@ -5,6 +5,7 @@
 
 #include "api/render.h"
 #include "base/check.h"
+#include "base/rules.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
 #include "http/lists/applied.h"
@@ -124,23 +125,24 @@ void followers_note(const struct request *request) {
         followers_stalled_since(visit, visit->list_stalled_us, has_moved, followers_lacks_list(request->http, visit));
 }
 
-/* A host of 0.3.0 does not name its height here, so its request alone makes no visit. */
-void followers_note_own(const struct request *request) {
+/* A reader of version 1 does not name its height here, so its request alone makes no visit. */
+void followers_note_own(const struct request *request, bool says_what_it_holds) {
     struct follower_visit *visit = request->own.is_second ? followers_visit_of(request) : followers_find(request);
     if (visit == NULL) return;
     bool has_moved =
         visit->own_position != request->delta.since || visit->overrides_position != request->own.overrides_since;
-    visit->own_version = request->own.is_second ? 2 : 1;
+    visit->is_host = true;
+    visit->obeys = request->own.is_second && says_what_it_holds;
     visit->own_position = request->delta.since;
     visit->overrides_position = request->own.overrides_since;
     visit->own_mono_us = http_now(request->http).mono_us;
     visit->progress = request->own_wanted.progress;
-    applied_note(request, visit);
+    applied_note(visit);
     benefit_add(&request->http->hosts.fleet.benefit, slice_of_text(request->topic), BENEFIT_DROPPED,
                 drop_counter_advance(&visit->drops, visit->progress.dropped_packets), visit->last_us / 1000000);
     visit->height = num_max_u64(visit->height, visit->progress.height);
-    visit->own_stalled_us = followers_stalled_since(
-        visit, visit->own_stalled_us, has_moved, request->own.is_second && followers_lacks_own(request->http, visit));
+    visit->own_stalled_us = followers_stalled_since(visit, visit->own_stalled_us, has_moved,
+                                                    visit->obeys && followers_lacks_own(request->http, visit));
 }
 
 void followers_forget(struct followers *followers, const char *token) {
@@ -168,30 +170,24 @@ enum follower_state { FOLLOWER_CURRENT, FOLLOWER_BEHIND, FOLLOWER_SILENT, FOLLOW
 static const char *const follower_state_names[FOLLOWER_STATES] = {"current", "behind", "silent"};
 
 /* One that has stopped asking for the own list, but follows on, no longer counts as a host. */
-static unsigned followers_own_version(const struct follower_visit *visit) {
-    return visit->own_mono_us + FOLLOWERS_SILENT_US >= visit->last_mono_us ? visit->own_version : 0;
+static bool followers_is_host(const struct follower_visit *visit) {
+    return visit->is_host && visit->own_mono_us + FOLLOWERS_SILENT_US >= visit->last_mono_us;
 }
 
-bool followers_have_old_host(struct http *http, const char *topic) {
-    for (size_t i = 0; i < FOLLOWERS_MAX; i++) {
-        const struct follower_visit *visit = http_followers(http)->slots[i];
-        if (visit != NULL && followers_own_version(visit) == 1 && strcmp(visit->name.topic, topic) == 0 &&
-            http_now(http).mono_us - visit->last_mono_us <= FOLLOWERS_SILENT_US)
-            return true;
-    }
-    return false;
-}
+static bool followers_obeys(const struct follower_visit *visit) { return followers_is_host(visit) && visit->obeys; }
 
 /* A host's word is the newer one, since it breaks a waiting request off for news. */
 const char *followers_trouble(const struct follower_visit *visit) {
-    if (followers_own_version(visit) > 1 && visit->progress.trouble[0] != '\0') return visit->progress.trouble;
+    if (followers_is_host(visit) && !visit->obeys)
+        return "it may block what you have freed, as releases before " OLDEST_PEER_RELEASE " do; upgrade it";
+    if (followers_obeys(visit) && visit->progress.trouble[0] != '\0') return visit->progress.trouble;
     return visit->unapplied[0] != '\0' ? visit->unapplied : NULL;
 }
 
 static enum follower_state followers_state_of(struct http *http, const struct follower_visit *visit) {
     if (http_now(http).mono_us - visit->last_mono_us > FOLLOWERS_SILENT_US) return FOLLOWER_SILENT;
     bool lacks = visit->unapplied[0] != '\0' || followers_lacks_list(http, visit) ||
-                 (followers_own_version(visit) > 1 && followers_lacks_own(http, visit));
+                 (followers_obeys(visit) && followers_lacks_own(http, visit));
     return lacks ? FOLLOWER_BEHIND : FOLLOWER_CURRENT;
 }
 
@@ -209,7 +205,7 @@ bool followers_is_stuck(struct http *http, const struct follower_visit *visit) {
     return (visit->list_stalled_us > 0 && visit->list_mono_us >= visit->list_stalled_us + FOLLOWERS_STUCK_US &&
             followers_lacks_list(http, visit)) ||
            (visit->own_stalled_us > 0 && visit->own_mono_us >= visit->own_stalled_us + FOLLOWERS_STUCK_US &&
-            followers_own_version(visit) > 1);
+            followers_obeys(visit));
 }
 
 static void followers_look_at_failing(struct http *http, const struct token_table *table,
@@ -246,7 +242,7 @@ struct followers_health followers_look(struct http *http) {
         const struct follower_visit *visit = http_followers(http)->slots[i];
         if (visit == NULL) continue;
         followers_look_at_failing(http, table, visit, &health);
-        for (uint32_t t = 0; visit->own_version > 0 && t < table->count; t++)
+        for (uint32_t t = 0; visit->is_host && t < table->count; t++)
             if (strcmp(table->at[t].name, visit->name.token) == 0)
                 heard_us[t] = num_max_u64(heard_us[t], visit->last_mono_us);
     }
@@ -279,9 +275,8 @@ static void followers_put_one(struct text *text, struct http *http, const struct
     render_word(text, "state", followers_state_name(http, visit));
     render_word(text, "first_visit", rfc3339_put(visit->first_us, RFC3339_SECONDS, time));
     render_word(text, "last_visit", rfc3339_put(visit->last_us, RFC3339_SECONDS, time));
-    if (followers_own_version(visit) > 0)
-        text_format(text, ", \"obeys\": %s", visit->own_version > 1 ? "true" : "false");
-    if (followers_own_version(visit) > 1)
+    if (followers_is_host(visit)) text_format(text, ", \"obeys\": %s", visit->obeys ? "true" : "false");
+    if (followers_obeys(visit))
         text_format(text, ", \"applied\": %s, \"dropped_packets\": %" PRIu64,
                     visit->progress.is_applied ? "true" : "false", text_readable(visit->progress.dropped_packets));
     applied_put_kept(text, visit);

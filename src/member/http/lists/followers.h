@@ -27,16 +27,14 @@ struct followers {
 void followers_note(const struct request *request);
 void followers_keep_trouble(char ret_trouble[FOLLOWER_TROUBLE_BYTES], const char *text);
 struct followers_health followers_look(struct http *http);
-void followers_note_own(const struct request *request);
+void followers_note_own(const struct request *request, bool says_what_it_holds);
 /* For a host that is retired or replaced. */
 void followers_forget(struct followers *followers, const char *token);
-/* What it says; NULL: nothing. */
+/* What it says, or that it must be upgraded; NULL: nothing. */
 const char *followers_trouble(const struct follower_visit *visit);
 const char *followers_state_name(struct http *http, const struct follower_visit *visit);
 bool followers_is_stuck(struct http *http, const struct follower_visit *visit);
 bool followers_is_ahead(struct http *http, const struct follower_visit *visit);
-/* Whether a host of 0.3.0, which gets no overrides, has lately asked for the topic's own list. */
-bool followers_have_old_host(struct http *http, const char *topic);
 /* Whether the group has certified changes that the follower lacks, or it has a list from elsewhere. */
 bool followers_lacks_list(struct http *http, const struct follower_visit *visit);
 /* GET /v1/followers */

@@ -160,7 +160,7 @@ static size_t host_rows_gather(struct http *http, struct host_row ret_rows[TOKEN
 static uint64_t host_row_silent_us(struct http *http, const struct host_row *row) {
     const struct replica_time now = http_now(http);
     bool is_expected =
-        (row->visit != NULL && row->visit->own_version > 0) || (row->token->is_enrolled && row->token->has_own_too);
+        (row->visit != NULL && row->visit->is_host) || (row->token->is_enrolled && row->token->has_own_too);
     uint64_t heard_us = num_max_u64(row->visit != NULL ? row->visit->last_mono_us : 0, http->metrics.started_us);
     return is_expected
                ? num_min_u64(now.mono_us - heard_us, now.wall_us - num_min_u64(now.wall_us, row->token->created_us))

@@ -228,7 +228,7 @@ static void hosts_put_unbanned(void *context, const struct fleet_unbanned *unban
     text_put_string(text, subject_text(unbanned->subject));
     text_put_text(text, ", \"lifted\": [");
     if (unbanned->lifted != NULL) text_put_string(text, subject_text(unbanned->lifted));
-    bool is_outranked = unbanned->rest >= UNBAN_GROUP && unbanned->stands_still && applied_all_know_ends(request);
+    bool is_outranked = unbanned->rest >= UNBAN_GROUP && unbanned->stands_still && applied_has_host(request);
     if (unbanned->rest == UNBAN_FREE || is_outranked || (unbanned->rest == UNBAN_OWN && !unbanned->stands_still)) {
         text_format(text, "], \"still\": null%s}", unbanned->rest == UNBAN_GROUP ? ", \"returns\": true" : "");
         return;

@@ -3,7 +3,7 @@
 #include <sodium.h>
 
 #include "http/clock.h"
-#include "http/lists/applied.h"
+#include "http/lists/followers.h"
 #include "http/server/arguments.h"
 #include "http/server/state.h"
 #include "wire/line.h"
@@ -84,9 +84,9 @@ static void own_lists_answer_whole(struct request *request, const struct own_top
 }
 
 /* False once it has waited long enough. */
-static bool own_lists_await_news(struct request *request, const struct own_topic *topic) {
+static bool own_lists_await_news(struct request *request) {
     if (!request->delta.may_wait) return false;
-    uint64_t wait_ms = applied_is_awaited(request, topic) ? OWN_LISTS_UNAPPLIED_WAIT_MS : OWN_LISTS_WAIT_MS;
+    uint64_t wait_ms = request->own_wanted.progress.is_applied ? OWN_LISTS_WAIT_MS : OWN_LISTS_UNAPPLIED_WAIT_MS;
     if (!waiting_add(request, wait_ms) && !request->is_late) answer_over_share(request, "waiting places");
     return request->is_answered || !request->is_late;
 }
@@ -95,9 +95,9 @@ void own_lists_handle(struct request *request) {
     struct machine_topic found;
     if (!topics_find_kind(request, MODE_POOL, &found)) return;
     const char *held = head_value(request, OVERRIDES_HELD_HEADER);
-    request->own.has_all_origins =
+    const bool has_held =
         held != NULL && overrides_held_read(slice_of_text(held), &request->own_wanted.progress.held) == STATUS_OK;
-    if (!request->is_waiting) followers_note_own(request);
+    if (!request->is_waiting) followers_note_own(request, has_held);
     if (!request->is_waiting) (void)http_clock_hear(request);
     struct own_topic *topic = own_lists_open(request);
     struct own_update update =
@@ -109,7 +109,7 @@ void own_lists_handle(struct request *request) {
                             "this member is still gathering its own list; try again in a moment");
     } else if (kind == OWN_ANSWER_WHOLE) {
         own_lists_answer_whole(request, topic, &update);
-    } else if (own_answer_has_news(&request->own, topic, &update) || !own_lists_await_news(request, topic)) {
+    } else if (own_answer_has_news(&request->own, topic, &update) || !own_lists_await_news(request)) {
         own_answer_put_changes(&request->own, topic, &update);
         own_lists_send(request);
     }

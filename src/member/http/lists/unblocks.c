@@ -92,10 +92,9 @@ void unblocks_handle_say(struct request *request) {
     hosts_wake(request->http, 0);
     text_put_text(&text, "{\"subject\": ");
     text_put_string(&text, name.text);
-    text_format(
-        &text, ", \"stood\": %s, \"certified\": %s, \"banned\": %s, \"has_hosts\": %s, \"has_old_hosts\": %s}\n",
-        unblocks_truth(stood), unblocks_truth(is_certified), unblocks_truth(own_objections_is_banned(fleet, &name)),
-        unblocks_truth(own_lists_find(&fleet->own, name.topic) != NULL),
-        unblocks_truth(followers_have_old_host(request->http, request->topic)));
+    text_format(&text, ", \"stood\": %s, \"certified\": %s, \"banned\": %s, \"has_hosts\": %s}\n",
+                unblocks_truth(stood), unblocks_truth(is_certified),
+                unblocks_truth(own_objections_is_banned(fleet, &name)),
+                unblocks_truth(own_lists_find(&fleet->own, name.topic) != NULL));
     answer_json(request, MHD_HTTP_OK, &text);
 }

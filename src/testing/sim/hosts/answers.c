@@ -12,8 +12,7 @@
 void sim_answer_own(struct sim_member *body, struct sim_call *call) {
     struct sim_fleet *place = sim_fleet_of(body);
     struct machine_topic found;
-    struct own_answer answer = {
-        .is_second = true, .has_all_origins = !call->host->is_old, .overrides_since = call->since.overrides};
+    struct own_answer answer = {.is_second = true, .overrides_since = call->since.overrides};
     (void)sim_clock_hear(body, call->host);
     MUST(machine_find_topic(body->machine, slice_of_text(TOPIC_THREATS), &found));
     const struct own_topic *topic = own_lists_ask(&place->fleet.own, found.record.name, sim_time(body).mono_us / 1000,

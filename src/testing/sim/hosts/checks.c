@@ -51,8 +51,8 @@ static bool checks_formula(struct sim_host *host, const struct model_terms *term
                            bool is_due) {
     struct sim *sim = host->sim;
     const struct model_range owed =
-        model_blocked(sim->hosts->model, host->list, copy_facts(host->copy)->as_of_us / SIM_SECOND_US, terms,
-                      host->is_old ? NULL : &kept, host->allowed_entries);
+        model_blocked(sim->hosts->model, host->list, copy_facts(host->copy)->as_of_us / SIM_SECOND_US, terms, &kept,
+                      host->allowed_entries);
     uint32_t blocked = 0;
     for (size_t i = 0; i < host->firewall.count; i++)
         blocked |= model_probes_in(sim->hosts->model, &host->firewall.at[i]);

@@ -15,7 +15,6 @@
 #define HOSTS_CRASH_EVERY_US    (10 * SIM_SECOND_US)
 /* Of a token that may report networks, if its host is broken into. */
 enum { HOSTS_INTRUDER_AREA = 1000 };
-enum { HOSTS_OLD_ONE_IN = 4 };
 
 bool sim_hosts_mishap(struct sim *sim, uint64_t one_in) {
     return sim->config.faults.per_minute > 0 && !sim->quiet && prng_chance(&sim->hosts->prng, 1, one_in);
@@ -113,7 +112,6 @@ void sim_hosts_open(struct sim *sim, struct prng prng) {
         struct sim_host *host = &hosts->hosts[i];
         host->sim = sim;
         host->number = i;
-        host->is_old = (sim->config.seed + i) % HOSTS_OLD_ONE_IN == 0;
         host->member = hosts_next_member(sim, i > 0 ? hosts->hosts[i - 1].member + 1 : 0);
         (void)snprintf(host->name, sizeof host->name, "h%u", i);
         for (enum sim_channel channel = 0; channel < SIM_CHANNELS; channel++)

@@ -62,7 +62,6 @@ static bool keeper_return_next(struct sim_host *host) {
 }
 
 void sim_keeper_hear(struct sim_host *host, const struct model_terms *terms) {
-    if (host->is_old) return;
     model_keep(host->sim->hosts->model, host->member, &host->kept, &host->terms, terms);
     host->heard_s = keeper_now_s(host);
     sim_keeper_set_clock(host);

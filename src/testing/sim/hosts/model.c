@@ -253,11 +253,8 @@ static uint32_t model_freed(const struct ban_model *model, uint32_t allowed, uin
 struct model_range model_blocked(const struct ban_model *model, uint64_t height, uint64_t date_s,
                                  const struct model_terms *terms, const struct model_kept *kept,
                                  uint32_t host_allowed) {
-    static const struct model_kept nothing;
     const struct model_list list = model_list_at(model, height);
-    const struct model_range group =
-        kept != NULL ? model_outrank(model, &list, date_s, terms) : (struct model_range){list.probes, list.probes};
-    if (kept == NULL) kept = &nothing;
+    const struct model_range group = model_outrank(model, &list, date_s, terms);
     uint32_t must = group.must | model_probes_of(model->subject_probes, MODEL_SUBJECTS, terms->banned.must);
     uint32_t may = group.may | model_probes_of(model->subject_probes, MODEL_SUBJECTS, terms->banned.may);
     must &= ~model_freed(model, host_allowed | terms->allowed.may | kept->allowed.may,

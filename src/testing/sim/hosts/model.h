@@ -131,8 +131,7 @@ struct model_kept {
  * what it had reported or objected to then; but not against an unban. */
 struct model_terms model_terms_of(const struct ban_model *model, uint32_t member, uint64_t now_s, uint64_t grace_s,
                                   bool is_behind);
-/* The formula, for a list of that height and date. `host_allowed` has a bit for each of model_allowable. `kept` is NULL for a host of release 0.4.0, which keeps nothing
- * and hears of no ends. */
+/* The formula, for a list of that height and date. `host_allowed` has a bit for each of model_allowable. */
 struct model_range model_blocked(const struct ban_model *model, uint64_t height, uint64_t date_s,
                                  const struct model_terms *terms, const struct model_kept *kept,
                                  uint32_t host_allowed);

@@ -88,7 +88,6 @@ struct sim_host {
     struct token_bounds bounds;
     bool lifts_all;
     bool is_broken_into;
-    bool is_old;       /* it asks as release 0.4.0 does */
     uint64_t latest_s; /* its member's clock at any of its requests */
     struct sim_call calls[SIM_CHANNELS];
     struct verified_copy *copy;
