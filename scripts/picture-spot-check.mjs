@@ -23,7 +23,7 @@ try {
   await answerCases(page, (id) => truth.get(id), 72);
   const shots = [await page.screenshot()];
   await answerCases(page, (id) => truth.get(id));
-  await hit(page, 'Enter');
+  await hit(page, 'Control+Enter');
   await hit(page, 'Enter');
   await answerCases(page, (id) => truth.get(id));
   await page.setViewportSize({ width: 900, height: 1110 });

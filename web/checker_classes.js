@@ -25,7 +25,7 @@ export function findClasses(classes, typed) {
     const words = wordsOf(name);
     if (name === typed.trim()) return 0;
     if (plain(name) === plain(typed.trim())) return 1;
-    if (wanted.length === 0) return name.includes(typed.trim()) ? 2 : Infinity;
+    if (wanted.length === 0) return typed.trim() !== '?' && name.includes(typed.trim()) ? 2 : Infinity;
     if (wanted.every((part) => words.includes(part))) return 2;
     if (wanted.every((part) => words.some((word) => word.startsWith(part)))) return plain(name).startsWith(wanted[0]) ? 3 : 4;
     return wanted.every((part) => words.join('').includes(part)) ? 5 : Infinity;

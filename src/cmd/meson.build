@@ -67,7 +67,7 @@ cmd_library_sources = files(
   'spot/draw/spot_draw.c', 'spot/draw/spot_earlier.c', 'spot/draw/spot_sheet.c',
   'spot/answers/spot_answers.c', 'spot/answers/spot_lacking.c',
   'spot/group/lapse.c', 'spot/group/spot_group.c', 'spot/group/spot_member.c',
-  'spot/table/spot_reviews.c', 'spot/table/spot_table.c', 'spot/table/spot_typed.c',
+  'spot/table/spot_match.c', 'spot/table/spot_reviews.c', 'spot/table/spot_table.c', 'spot/table/spot_typed.c',
   'spot/outputs/spot_figures.c', 'spot/outputs/spot_jury.c', 'spot/outputs/spot_report.c', 'spot/outputs/spot_results.c',
   'spot/outputs/spot_spare.c', 'spot/outputs/spot_view.c',
   'spot/page/spot_claims.c', 'spot/page/spot_desk.c', 'spot/page/spot_lookup.c', 'spot/page/spot_pictures.c',
@@ -78,6 +78,7 @@ cmd_library_sources = files(
 )
 checker_files = custom_target('checker_files', output: 'checker_files.c',
   input: files('../../web/checker.html', '../../web/checker.css', '../../web/checker.js', '../../web/checker_classes.js',
+    '../../web/checker_trail.js',
     '../../web/dom.js', '../../web/icon.svg'),
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
 model_tables = files('../../examples/models/truth.csv')

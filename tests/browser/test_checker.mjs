@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after } from 'node:test';
 import { answerCases, hit, serve, settled, shownSubject } from './page/checker.mjs';
-import { DESKTOP, count, faultsOfViews, pageTest, see, world } from './page/harness.mjs';
+import { DESKTOP, count, eventually, faultsOfViews, pageTest, see, shot, world } from './page/harness.mjs';
 
 const CLASSES = ['<i>cat</i>', '=dog', 'fox'];
 const IDS = Array.from({ length: 80 }, (_, i) => `<u>${i}`);
@@ -32,6 +32,21 @@ const looksRight = async (page, name, mark = 'h1') => assert.deepEqual(await fau
 FILES.forEach((name, m) => write(name, 'label', (id, i) => (i % 4 === 0 ? '' : CLASSES[(i + (i % 7 === m)) % 3])));
 write('truth.csv', 'truth', truthOf);
 write('texts.csv', 'text,label', (id) => `${textOf(id)},${truthOf(id)}`);
+
+async function close(page) {
+  await see(page, '.pause .primary:enabled');
+  await hit(page, 'Control+Enter');
+}
+
+async function newTab(page, server, options) {
+  const tab = await page.context().browser().newPage(options);
+  await tab.goto(server.url);
+  await settled(tab);
+  return tab;
+}
+
+const answersIn = (name) => Object.fromEntries(read(name).split('\n').slice(1).map((line) => line.replaceAll("'", '').split(',').slice(0, 2)).filter(([, answer]) => answer));
+const MANY = ['--hypotheses', [...CLASSES, 'why?', ...IDS.slice(0, 40).map((_, i) => `breed${i}`)].join()];
 
 async function open(page, ...words) {
   const server = await serve([...FILES, '--draw', '40', ...words], folder);
@@ -61,7 +76,7 @@ pageTest('a table is labelled by keyboard across a kill, and equals that of the 
   const next = await shownSubject(page);
   await server.stop('SIGKILL');
   await hit(page, '1');
-  await see(page, '#alert', 'not confirmed');
+  await see(page, '#alert', /not confirmed.*does not answer/);
   server = await open(page, ...words);
   assert.equal(await shownSubject(page), next);
   assert.equal((await answerCases(page, truthOf)).length, 25);
@@ -71,8 +86,10 @@ pageTest('a table is labelled by keyboard across a kill, and equals that of the 
   await stale.goto(server.url);
   await settled(stale);
   await hit(stale, 'ArrowLeft');
+  await stale.route('**/view', (route) => route.abort());
+  await stale.evaluate(() => dispatchEvent(new Event('pagehide')));
   const closed = read('labels.sample.csv');
-  await hit(page, 'Enter');
+  await close(page);
   await page.frameLocator('#report').getByText('What is promised').waitFor();
   await hit(stale, 'Delete');
   await see(stale, '#alert', 'the sample is closed');
@@ -153,7 +170,7 @@ pageTest('two tabs finish one table across a kill, and a verdict is corrected', 
   await enter(server = await open(page, ...words));
   await work();
   await see(page, 'h1', 'All 40 cases are answered');
-  await hit(page, 'Enter');
+  await close(page);
   await enter(server);
   await Promise.all([hit(page, 'Enter'), hit(other, 'Enter')]);
   await work(2);
@@ -176,9 +193,109 @@ pageTest('two tabs finish one table across a kill, and a verdict is corrected', 
   await settled(page);
   await hit(page, '?');
   await see(page, 'h1', 'reviewed no class');
+  assert.equal(rows().find(([id]) => id === verdict)[1], 'reviewed');
   await server.stop('SIGTERM');
   const byPerson = rows().filter(([, status]) => status !== 'decided').map(([id, , label]) => [id, label]);
   assert.deepEqual(byPerson.sort(), [...confirmed.map((id) => [id, truthOf(id)]), [verdict, '']].sort());
+});
+
+pageTest('no slip in the field for a class changes an answer unseen', async (page) => {
+  await open(page, '-o', 'slips.csv', ...MANY);
+  const [first] = await answerCases(page, () => 'fox', 1);
+  const [second, { y }] = [await shownSubject(page), await page.locator('#search').boundingBox()];
+  await page.keyboard.type('why');
+  assert.equal((await page.locator('#search').boundingBox()).y, y);
+  for (let i = 0; i < 6; i++) await hit(page, 'Backspace');
+  await page.keyboard.type('breed1');
+  for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) await hit(page, key);
+  const third = await shownSubject(page);
+  await page.keyboard.type('br');
+  for (const key of ['Backspace', 'Backspace', '?', 'Enter']) await hit(page, key);
+  assert.deepEqual(answersIn('slips.sample.csv'), { [first]: 'fox', [second]: 'breed11', [third]: '(no class)' });
+  await hit(page, 'Backspace');
+  await see(page, '#standing', 'You have answered no class');
+  await shot(page, 'checker-back');
+  await answerCases(page, () => 'fox', 1);
+  await see(page, '#replaced', `You have changed ${third} from no class to fox.`);
+  assert.equal(await count(page, 'body :is(i, u)'), 0);
+});
+
+pageTest('the way back leads to the own answer after a reload, and a colleague’s is called so', async (page) => {
+  const other = await newTab(page, await open(page, '-o', 'turns.csv'));
+  const [own] = await answerCases(page, truthOf, 1);
+  const [foreign] = await answerCases(other, truthOf, 1);
+  await page.reload();
+  await settled(page);
+  await hit(page, 'Backspace');
+  assert.equal(await shownSubject(page), own);
+  await hit(page, 'ArrowRight');
+  assert.equal(await shownSubject(page), foreign);
+  await see(page, '#standing', 'Another tab');
+  await other.close();
+});
+
+pageTest('closing takes a key of its own, and no tab ends another’s work', async (page) => {
+  const server = await open(page, '--show', 'texts.csv', '-o', 'close.csv');
+  const [odd] = await answerCases(page, () => 'fox', 1);
+  await hit(page, 'Backspace');
+  await hit(page, '?');
+  await answerCases(page, truthOf);
+  await hit(page, 'Enter');
+  await see(page, 'h1', 'All 40 cases are answered');
+  const other = await newTab(page, server);
+  await page.route('**/view', (route) => route.abort());
+  await hit(other, 'ArrowLeft');
+  await hit(page, 'Control+Enter');
+  await see(page, '#alert', /Another tab has a case open/);
+  await see(page, '#alert', 'If the connection is cut');
+  await shot(page, 'checker-cut');
+  await page.unroute('**/view');
+  await see(page, '#standing', 'Another tab has a case open');
+  await see(page, '#alert', /was not closed\.$/);
+  await hit(other, 'Escape');
+  await close(page);
+  await see(other, '#report');
+  await settled(other);
+
+  await hit(other, 'Enter');
+  const waiting = Number(await page.textContent('#count b'));
+  await answerCases(other, truthOf, 1);
+  await see(page, '.onward', new RegExp(`^${waiting - 1} undecided.*lacks the latest answers`));
+  await hit(other, 'Escape');
+  await hit(other, '/');
+  await other.getByText('Cases that fit no class').click();
+  await eventually(() => other.locator('#found .place').allTextContents(), [odd]);
+  await other.locator('#lookup').fill('TÉXT');
+  await settled(other);
+  await hit(other, 'Enter');
+  const hits = await other.locator('#found button').evaluateAll((all) => all.map((it) => [it.firstChild.textContent, it.lastChild.textContent]));
+  const at = hits.findIndex(([, label]) => label.startsWith('verdict'));
+  for (let i = 0; i <= at; i++) await hit(other, 'ArrowDown');
+  await hit(other, 'Enter');
+  assert.equal(await shownSubject(other), hits[at][0]);
+  await hit(page, 'q');
+  await see(page, '.pause', 'goes on for the other tabs');
+  await hit(other, '?');
+  await see(other, 'h1', 'reviewed no class');
+  await other.close();
+});
+
+pageTest('on a phone the classes are large enough to tap, and the keyboard stays', async (page) => {
+  const server = await open(page, '--show', 'texts.csv', '-o', 'phone.csv', ...MANY);
+  const phone = await newTab(page, server, { viewport: { width: 390, height: 740 }, hasTouch: true, isMobile: true });
+  assert.ok((await phone.locator('.classes button').first().boundingBox()).height >= 44);
+  await phone.tap('#search');
+  await phone.evaluate(() => document.getElementById('search').addEventListener('blur', () => { document.body.dataset.blurred = 'yes'; }));
+  await answerCases(phone, () => 'breed7', 1);
+  await phone.keyboard.type('breed3');
+  await shot(phone, 'checker-phone');
+  await phone.tap('.classes .marked');
+  await see(phone, '#count', '38 left');
+  assert.deepEqual(await phone.evaluate(() => [document.activeElement.id, document.body.dataset.blurred]), ['search', undefined]);
+  await server.stop('SIGKILL');
+  await see(phone, '#alert', 'does not answer');
+  await shot(phone, 'checker-phone-cut');
+  await phone.close();
 });
 
 pageTest('a long text says that there is more, until the keyboard has scrolled to its end', async (page) => {

@@ -69,6 +69,7 @@ foreach name, arguments : {
   'spot_finish': [],
   'spot_group': [],
   'spot_page': [],
+  'spot_typed': [],
   'damage': [],
   'days': [],
   'deltas': [],

@@ -190,32 +190,39 @@ class Finishing(Batch):
         for more in "", "--one-in 5", "--one-in 40", "--confidence 60", "--reviewed truth.csv", "":
             self.call(f"{line} {more} -o plain.csv")
 
-    def test_an_edit_that_does_not_show_in_the_rows_is_kept_in_a_copy(self) -> None:
+    def test_an_edit_that_does_not_show_in_the_rows_is_refused_and_a_note_is_kept_in_a_copy(self) -> None:
         self.lay_out(4, list(self.truth), skill=0.5)
         line, table = "--draw 100 --answers truth.csv --one-in 5 -o out.csv --seed", self.folder / "out.csv"
         self.call(f"{line} 1")
         spare = next(it[0] for it in self.read("out.csv") if it[1] == "decided")
-        for number, (status, more, encoding) in enumerate(
-            [("decided", "2", "utf-8"), ("decided", "2", "utf-16"), ("reviewed", "1 --reviewed one.csv", "utf-8")], 1
-        ):
+        try:
+            os.setxattr(table, "user.test", b"")
+        except OSError:
+            self.skipTest("this file system has no extended attributes, so every table is copied")
+        for status, more, encoding in [
+            ("decided", "2", "utf-8"),
+            ("decided", "2", "utf-16"),
+            ("reviewed", "1 --reviewed one.csv", "utf-8"),
+        ]:
             self.write("one.csv", sheet := [["id", "truth"], [spare, "cat"]])
             table.unlink()
             self.call(f"{line} 1 --reviewed one.csv")
             rows = self.read("out.csv")
-            row = next(it for it in rows if it[1] == status)
-            row[2] = PETS[PETS.index(row[2]) - 1]
+            for row in (it for it in rows if it[1] == status):
+                row[2] = PETS[PETS.index(row[2]) - 1]
             self.write("out.csv", rows, encoding)
             self.write("one.csv", sheet)
             edited = table.read_bytes()
             self.assertIn("not replaced", self.call("--draw 100 -o s.csv --save-layout out.csv", 1))
-            self.assertIn(f"kept as out.old-{number}.csv", self.call(f"{line} {more}"))
-            self.assertEqual((self.folder / f"out.old-{number}.csv").read_bytes(), edited)
-        try:
-            os.setxattr(self.folder / "one.csv", "user.test", b"")
-        except OSError:
-            self.skipTest("this file system has no extended attributes, so every table is copied")
+            self.assertIn("typed in", self.call(f"{line} {more}", 1))
+            self.assertEqual(table.read_bytes(), edited)
+        table.unlink()
+        self.call(f"{line} 1")
+        self.write("out.csv", ([*row, "note"] for row in self.read("out.csv")))
+        edited = table.read_bytes()
+        self.assertIn("kept as out.old-1.csv", self.call(f"{line} 1"))
         self.call(f"{line} 3")
-        self.assertEqual(len(list(self.folder.glob("out.old-*"))), 3)
+        self.assertEqual([it.read_bytes() for it in self.folder.glob("out.old-*")], [edited])
 
     def test_no_output_is_csv_under_a_workbooks_name(self) -> None:
         for option in "-o", "--to-review", "--report", "--web -o":
@@ -283,6 +290,15 @@ class Finishing(Batch):
         self.assertEqual(({it["name"] for it in figures["classes"]}, len(figures["members"])), (set(classes), 600))
         self.assertNotRegex((self.folder / "r.html").read_text(), "<script|<img|src=|href=|http")
         self.assertLess((self.folder / "r.html").stat().st_size, 1000000)
+
+    def test_many_classes_have_no_limit_that_says_nothing_and_too_many_are_refused(self) -> None:
+        for classes in 77, 60:
+            truth = [f"c{i % classes}" for i in range(1500)]
+            self.write("truth.csv", [["id", "truth"], *enumerate(truth)])
+            self.files = [self.write("m.csv", [["id", "prediction"], *enumerate(truth)])]
+            said = self.call("--draw 300 --answers truth.csv --report r.html -o out.csv", int(classes > 64))
+            self.assertEqual("there must be 2 to 64 classes" in said, classes > 64, said)
+        self.assertNotIn("<th>Wrong labels", (self.folder / "r.html").read_text())
 
 
 if __name__ == "__main__":

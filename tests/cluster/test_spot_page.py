@@ -143,7 +143,6 @@ class Serving(Batch):
         checked, gap = next(it for it in rows if it[1] == "checked"), [it for it in rows if it[1] == "undecided"][-1]
         for row, word, cause in (
             (gap, "dgo", "none of the classes"),
-            (first["reviewed"], "fox", 'the page has "cat"'),
             (checked, PETS[PETS.index(checked[2]) - 1], "in the sample"),
         ):
             self.write("out.csv", typed := [head, *([*it[:2], word, *it[3:]] if it is row else it for it in rows)])
@@ -177,6 +176,7 @@ class Serving(Batch):
         self.assertEqual(
             [it["subject"] for it in page.call("find", words="SAYS case299, zoë")["found"]["cases"]], ["case299"]
         )
+        self.assertEqual(len(page.call("find", words="case299, ZOË zoe")["found"]["cases"]), 1)
         for status, error in ("checked", "the sample is closed"), ("decided", ""):
             row = next(it for it in self.read("out.csv") if it[1] == status)
             view = page.call(
@@ -199,7 +199,7 @@ class Serving(Batch):
         allow(9)
         failed = page.answer(view, 1)
         self.assertIn("can't be written", failed["error"])
-        self.assertEqual((failed | {"error": ""}, self.answers()), (view, before))
+        self.assertEqual((failed | {"error": "", "saved": True}, self.answers()), (view, before))
         allow(resource.RLIM_INFINITY)
         page.answer_all(self.truth)
         allow(9)

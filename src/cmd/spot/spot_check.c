@@ -88,7 +88,7 @@ static enum status spot_compute(struct spot_job *job) {
     if (spot_has_page(&job->session)) return STATUS_OK;
     TRY(spot_decide_table(&job->table));
     TRY(spot_load_reviews(&job->table, NULL));
-    return spot_spare_labels(&job->table, job->session.paths.of[SPOT_FILE_OUTPUT], "-o", NULL);
+    return spot_spare_labels(&job->table, SPOT_FILE_OUTPUT, NULL);
 }
 
 static int spot_take_steps(struct spot_job *job) {

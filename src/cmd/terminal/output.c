@@ -1,9 +1,11 @@
 #include "cmd/terminal/output.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/fsuid.h>
 #include <sys/stat.h>
@@ -13,6 +15,8 @@
 #include "home/keys.h"
 #include "home/owner.h"
 #include "text/scan.h"
+
+enum { OUTPUT_PROCESS_MAX = 1 << 22 }; /* Linux has no higher id */
 
 static const int output_signals[OUTPUT_SIGNALS] = {SIGHUP, SIGINT, SIGTERM};
 static char output_unfinished[CONFIG_PATH_BYTES];
@@ -145,6 +149,24 @@ int output_end(struct output_file *output, int code) {
 int output_write(const struct invocation *invocation, const char *path, struct slice bytes) {
     struct output_file output = output_of(invocation, path);
     return output_end(&output, output_put(&output, bytes));
+}
+
+void output_sweep(const char *path) {
+    char copy[CONFIG_PATH_BYTES], *end;
+    const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+    (void)snprintf(copy, sizeof copy, "%s", path);
+    owner_enter(path);
+    DIR *folder = opendir(dirname(copy));
+    for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
+        struct slice rest = slice_of_text(entry->d_name);
+        if (!scan_prefix(&rest, name) || !scan_prefix(&rest, ".") || !scan_begins(rest, "123456789")) continue;
+        const long process = strtol((const char *)rest.data, &end, 10);
+        if (strcmp(end, ".tmp") == 0 && process <= OUTPUT_PROCESS_MAX && kill((pid_t)process, 0) != 0 &&
+            errno == ESRCH)
+            (void)unlinkat(dirfd(folder), entry->d_name, 0);
+    }
+    if (folder != NULL) (void)closedir(folder);
+    owner_leave();
 }
 
 /* Unlike rename, link never replaces an existing file. */

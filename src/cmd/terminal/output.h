@@ -20,6 +20,8 @@ void output_mark(enum marking marking, bool is_block_list);
 /* Writes to a temporary name first, so the file is always complete and a failure keeps the old one. It has the old one's
  * mode, owner and group, or else 0644 less the umask, but see output_mark. Returns COMMAND_DONE, or prints the error and returns the exit status. */
 int output_write(const struct invocation *invocation, const char *path, struct slice bytes);
+/* Removes the temporary files that killed writers of this path have left. Only for who has locked it against other writers. */
+void output_sweep(const char *path);
 
 /* Refuses the name of a workbook, under which nobody would expect the text that all outputs are. Every write does this too. */
 int output_check_name(const struct invocation *invocation, const char *path);

@@ -2,7 +2,10 @@
 #include "text/plain.h"
 
 #include <stdlib.h>
+#include <unicase.h>
+#include <unictype.h>
 #include <uninorm.h>
+#include <unistr.h>
 
 #include "base/check.h"
 #include "codec/utf8.h"
@@ -80,6 +83,27 @@ char *plain_text(struct slice text, size_t *ret_bytes) {
     result[bytes] = '\0';
     *ret_bytes = bytes;
     return result;
+}
+
+char *plain_folded(struct slice text) {
+    size_t bytes, kept = 0;
+    uint8_t *plain = (uint8_t *)plain_composed(text, &bytes), bits = 0;
+    for (size_t i = 0; i < bytes; i++) {
+        bits |= plain[i];
+        if (plain[i] >= 'A' && plain[i] <= 'Z') plain[i] += 'a' - 'A';
+    }
+    if (bits < 0x80) return (char *)plain;
+    uint8_t *folded = u8_casefold(plain, bytes + 1, NULL, UNINORM_NFKD, NULL, &bytes);
+    CHECK(folded != NULL);
+    free(plain);
+    for (size_t at = 0, size; at < bytes; at += size) {
+        ucs4_t letter;
+        size = (size_t)u8_mbtouc(&letter, folded + at, bytes - at);
+        if (uc_combining_class(letter) != UC_CCC_NR) continue;
+        memmove(folded + kept, folded + at, size);
+        kept += size;
+    }
+    return (char *)folded;
 }
 
 bool plain_has_controls(struct slice text) {

@@ -13,6 +13,8 @@ char *plain_text(struct slice text, size_t *ret_bytes);
 
 /* Only the first of these. */
 char *plain_composed(struct slice text, size_t *ret_bytes);
+/* For a search: in lower case, and without accents. Ends in a NUL, and the caller frees it. */
+char *plain_folded(struct slice text);
 /* Whether the text has control characters other than tabs and line ends, as left by terminals or fixed-width
  * fields. */
 bool plain_has_controls(struct slice text);

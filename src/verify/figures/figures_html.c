@@ -240,15 +240,25 @@ static void html_put_shares(struct prose *prose, const struct figures *figures) 
     prose_put(prose, "</table></div>\n");
 }
 
+/* That all of a class's verdicts may be wrong says nothing. */
+static bool html_limits_wrong(const struct figures *figures, const struct figures_class *class) {
+    return figures_most_wrong_of(figures, class) < class->labels - class->answers;
+}
+
 static void html_put_recalls(struct prose *prose, const struct figures *figures) {
+    bool has_wrong = false;
+    for (uint32_t c = 0; c < figures->check->votes->classes_count; c++)
+        has_wrong |= html_limits_wrong(figures, &figures->classes[c]);
     enum { PARTS = 2 };
     struct html_part all[PARTS] = {{"labelled by a person", "open", 0}, {"decided by the models", "good", 0}};
     prose_put(
         prose,
         "<p>Recall is the share of a class&rsquo;s cases that have it as their label now. Each limit below supposes that all wrong labels fall on that one class, "
         "so most classes fare much better. The limits on recall hold with %.1f&nbsp;%% confidence.</p>\n"
-        "<div class='wide' tabindex='0'><table><thead><tr><th>Class<th>By a person<th>By the models<th>Wrong labels<th>Recall<th class='plot'>Its labels<tbody>\n",
+        "<div class='wide' tabindex='0'><table><thead><tr><th>Class<th>By a person<th>By the models",
         figures_recall_confidence(figures));
+    if (has_wrong) prose_put(prose, "<th>Wrong labels");
+    prose_put(prose, "<th>Recall<th class='plot'>Its labels<tbody>\n");
     for (uint32_t c = 0; c < figures->check->votes->classes_count; c++) {
         const struct figures_class *class = &figures->classes[c];
         const uint32_t counts[PARTS] = {class->answers, class->labels - class->answers};
@@ -260,8 +270,11 @@ static void html_put_recalls(struct prose *prose, const struct figures *figures)
             all[i].count += counts[i];
             prose_put(prose, "<td>%u", counts[i]);
         }
-        prose_put(prose, counts[1] > 0 ? "<td>&le; %u" : "<td>%u", figures_most_wrong_of(figures, class));
-        if (recall >= 0)
+        if (html_limits_wrong(figures, class))
+            prose_put(prose, "<td>&le; %u", figures_most_wrong_of(figures, class));
+        else if (has_wrong)
+            prose_put(prose, counts[1] > 0 ? "<td>&ndash;" : "<td>0");
+        if (recall > 0)
             prose_put(prose, recall < 1 ? "<td>&ge; %.1f&nbsp;%%" : "<td>%.1f&nbsp;%%",
                       100 * figures_down(recall, HTML_STEPS));
         else

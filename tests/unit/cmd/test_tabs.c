@@ -8,7 +8,7 @@
 
 #include "cmd/spot/page/spot_claims.h"
 
-static void tab_that_is_silent_loses_its_case_and_does_not_take_it_back(void **state) {
+static void tab_that_is_silent_loses_its_case_and_shares_it_when_it_is_back(void **state) {
     struct spot_claims claims = {.now_ms = 5};
     (void)state;
     spot_claims_take(&claims, 1, 7);
@@ -20,7 +20,10 @@ static void tab_that_is_silent_loses_its_case_and_does_not_take_it_back(void **s
     spot_claims_take(&claims, 2, 7);
     spot_claims_take(&claims, 1, 7);
     assert_true(spot_claims_is_taken(&claims, 1, 7));
-    assert_int_equal(spot_claims_count_others(&claims, 2), 0);
+    assert_int_equal(spot_claims_count_others(&claims, 2, true), 1);
+    spot_claims_forget_places(&claims);
+    assert_int_equal(spot_claims_count_others(&claims, 2, true), 0);
+    assert_int_equal(spot_claims_count_others(&claims, 2, false), 1);
 }
 
 static void tab_too_many_takes_no_other_tabs_claim(void **state) {
@@ -33,7 +36,7 @@ static void tab_too_many_takes_no_other_tabs_claim(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(tab_that_is_silent_loses_its_case_and_does_not_take_it_back),
+        cmocka_unit_test(tab_that_is_silent_loses_its_case_and_shares_it_when_it_is_back),
         cmocka_unit_test(tab_too_many_takes_no_other_tabs_claim),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

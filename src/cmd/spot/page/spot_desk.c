@@ -32,6 +32,7 @@ struct spot_desk {
     struct spot_outputs *outputs;
     uint32_t *undecided; /* NULL without a result */
     uint32_t count;      /* of the pile */
+    uint32_t changes;    /* answers since the start, by which a tab sees that its report is old */
     bool is_closed, is_written, has_ended, has_tried_images;
     struct spot_claims claims;
     uint64_t tab;           /* that has called */
@@ -168,11 +169,13 @@ static void desk_reply(const struct spot_desk *desk, uint32_t place, json_t *mor
         desk->votes->numbers != NULL, "written", desk->is_written, "error", command_json_text(desk->session->why));
     MUST(json_object_update_new(
         view,
-        json_pack("{s:o, s:o, s:o?, s:o, s:i, s:O?}", "table", command_json_text(paths[SPOT_FILE_OUTPUT]), "sheet",
-                  command_json_text(paths[desk->undecided != NULL ? SPOT_FILE_REVIEW : SPOT_FILE_SAMPLE]), "report",
-                  paths[SPOT_FILE_REPORT] != NULL ? command_json_text(paths[SPOT_FILE_REPORT]) : NULL, "name",
-                  command_json_text(spot_name_batch(desk->outputs)), "others",
-                  (int)spot_claims_count_others(&desk->claims, desk->tab), "missing_images", desk->missing_images)));
+        json_pack("{s:o, s:o, s:o?, s:o, s:i, s:i, s:i, s:O?}", "table", command_json_text(paths[SPOT_FILE_OUTPUT]),
+                  "sheet", command_json_text(paths[desk->undecided != NULL ? SPOT_FILE_REVIEW : SPOT_FILE_SAMPLE]),
+                  "report", paths[SPOT_FILE_REPORT] != NULL ? command_json_text(paths[SPOT_FILE_REPORT]) : NULL,
+                  "name", command_json_text(spot_name_batch(desk->outputs)), "others",
+                  (int)spot_claims_count_others(&desk->claims, desk->tab, false), "working",
+                  (int)spot_claims_count_others(&desk->claims, desk->tab, true), "changes", (int)desk->changes,
+                  "missing_images", desk->missing_images)));
     MUST(json_object_update_new(view, more));
     char *text = json_dumps(view, JSON_COMPACT);
     spot_parent_reply(SPOT_REPLY_JSON, slice_of_text(text));
@@ -214,7 +217,13 @@ static bool desk_save_answer(struct spot_desk *desk, uint32_t place, int answer)
     }
     free(old_word);
     desk->is_written = false;
+    desk->changes++;
     return true;
+}
+
+static void desk_write_results(struct spot_desk *desk) {
+    if (desk->undecided != NULL && !desk->is_written)
+        desk->is_written = spot_write_results(desk->outputs) == COMMAND_DONE;
 }
 
 /* An answer names its case, and the answer that the tab has shown there, so that no tab undoes another's work unseen. */
@@ -236,12 +245,10 @@ static bool desk_take_answer(struct spot_desk *desk, json_t *call, uint32_t plac
     if (desk_answer_at(desk, place) == answer) return true;
     if (desk_answer_at(desk, place) != was)
         return desk_refuse(desk, "another tab has answered this case meanwhile. Answer again to change that");
-    return desk_save_answer(desk, place, (int)answer);
-}
-
-static void desk_write_results(struct spot_desk *desk) {
-    if (desk->undecided != NULL && !desk->is_written)
-        desk->is_written = spot_write_results(desk->outputs) == COMMAND_DONE;
+    if (!desk_save_answer(desk, place, (int)answer)) return false;
+    /* A gap in the table can wait for the result, but a label that is known to be wrong can't. */
+    if (was != DESK_BLANK || place > desk->count) desk_write_results(desk);
+    return true;
 }
 
 /* As early as its cases are known: of a group's open check, only the drawn ones are. */
@@ -263,7 +270,7 @@ static void desk_try_images(struct spot_desk *desk) {
 static enum status desk_decide(struct spot_desk *desk) {
     TRY(spot_decide_table(desk->table));
     desk->undecided = spot_list_rows(desk->table, spot_is_undecided, &desk->count);
-    desk->claims = (struct spot_claims){.now_ms = desk->claims.now_ms};
+    spot_claims_forget_places(&desk->claims);
     desk_try_images(desk);
     return STATUS_OK;
 }
@@ -275,6 +282,9 @@ static bool desk_close(struct spot_desk *desk) {
     if (desk->undecided != NULL) return true;
     for (uint32_t place = 0; place < desk->count; place++) classes += desk_answer_at(desk, place) >= 0;
     if (desk_count_answers(desk) < desk->count) return desk_refuse(desk, "the sample is unfinished");
+    if (spot_claims_count_others(&desk->claims, desk->tab, true) > 0)
+        return desk_refuse(
+            desk, "another tab has a case open, and may be mending its answer, so the sample was not closed");
     if (classes == 0) return desk_refuse(desk, "no case of the sample has one of the classes");
     if (!desk->is_closed && !is_groups && spot_write(desk->outputs, SPOT_FILE_REVIEW) != COMMAND_DONE) return false;
     const enum status status = desk_decide(desk);
@@ -287,15 +297,15 @@ static bool desk_close(struct spot_desk *desk) {
 static uint32_t desk_find_place(const struct spot_desk *desk, const json_t *call) {
     const json_int_t step = reply_whole(call, "step");
     json_int_t wanted = reply_whole(call, "place");
-    if (strcmp(reply_text(call, "stage", ""), desk_stage(desk)) != 0 || wanted < 0 || wanted > UINT32_MAX)
+    if (strcmp(reply_text(call, "stage", ""), desk_stage(desk)) != 0 || wanted < 0 || wanted >= SPOT_CLAIMS_NO_PLACE)
         return desk_find_blank(desk, 0);
-    while ((step == 1 || step == -1) && wanted >= 0 &&
+    while ((step == 1 || step == -1) && wanted >= 0 && wanted < desk->count &&
            spot_claims_is_taken(&desk->claims, desk->tab, (uint32_t)wanted))
         wanted += step;
     return desk_has_place(desk, wanted) ? (uint32_t)wanted : desk_find_blank(desk, 0);
 }
 
-/* A tab has a case only while that is on its screen. The command goes on as long as another tab has one. */
+/* A tab has a case only while that is on its screen. The command goes on as long as another tab is open. */
 static void desk_act(struct spot_desk *desk, const char *action, json_t *call) {
     desk->session->why[0] = '\0';
     desk->tab = (uint64_t)reply_whole(call, "tab");
@@ -303,17 +313,18 @@ static void desk_act(struct spot_desk *desk, const char *action, json_t *call) {
     if (strcmp(action, "close") == 0 ? desk_close(desk) : scan_is(slice_of_text(action), "write end"))
         desk_write_results(desk);
     const bool ends = strcmp(action, "end") == 0 && desk->is_written;
-    desk->has_ended = ends && spot_claims_count_others(&desk->claims, desk->tab) == 0;
+    desk->has_ended = ends && spot_claims_count_others(&desk->claims, desk->tab, false) == 0;
     uint32_t place = desk_find_place(desk, call);
-    if (strcmp(action, "answer") == 0 && desk_take_answer(desk, call, place) && place < desk->count)
-        place = desk_find_blank(desk, place);
-    if (place < desk->count && scan_is(slice_of_text(action), "view answer"))
-        spot_claims_take(&desk->claims, desk->tab, place);
-    else
+    const bool is_saved = strcmp(action, "answer") == 0 && desk_take_answer(desk, call, place);
+    if (is_saved && place < desk->count) place = desk_find_blank(desk, place);
+    const bool shows_case = place != desk->count && scan_is(slice_of_text(action), "view answer");
+    if (ends || strcmp(action, "leave") == 0)
         spot_claims_release(&desk->claims, desk->tab);
-    desk_reply(
-        desk, place,
-        json_pack("{s:b, s:o*}", "ended", ends, "found", desk_list_found(desk, reply_text(call, "words", NULL))));
+    else
+        spot_claims_take(&desk->claims, desk->tab, shows_case ? place : SPOT_CLAIMS_NO_PLACE);
+    desk_reply(desk, place,
+               json_pack("{s:b, s:b, s:o*}", "ended", ends, "saved", is_saved, "found",
+                         desk_list_found(desk, reply_text(call, "words", NULL))));
 }
 
 static void desk_serve(struct spot_desk *desk, char *call) {
@@ -343,12 +354,13 @@ static int desk_take_sheets(struct spot_desk *desk, const char *own_sheet) {
                               "--reviewed needs a closed sample; leave it out until the page has shown the result");
     enum status status = spot_load_reviews(desk->table, own_sheet);
     if (status == STATUS_OK)
-        status = spot_spare_labels(desk->table, table, "-o", desk->undecided != NULL ? &taken : NULL);
+        status = spot_spare_labels(desk->table, SPOT_FILE_OUTPUT, desk->undecided != NULL ? &taken : NULL);
     int code = engine_exit(&desk->session->run, status);
     if (code == COMMAND_DONE && (taken > 0 || has_sheets)) code = spot_write(desk->outputs, SPOT_FILE_REVIEW);
-    if (code == COMMAND_DONE && taken > 0)
-        importer_note(&desk->session->run.importer, "%s: labels that were typed in, and are now reviews: %zu", table,
-                      taken);
+    if (code != COMMAND_DONE || taken == 0) return code;
+    importer_note(&desk->session->run.importer, "%s: labels that were typed in, and are now reviews: %zu", table,
+                  taken);
+    desk_write_results(desk);
     return code;
 }
 

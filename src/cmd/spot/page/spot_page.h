@@ -5,7 +5,8 @@
 #include "cmd/spot/outputs/spot_outputs.h"
 
 /* spot_lookup.c */
-/* The rows of the decided table whose id, label or exhibits have all these words. Returns how many it has written; an exact id is first. */
+/* The rows of the decided table whose id, label or exhibits have all these words, whatever their case and accents.
+ * Returns how many it has written; an exact id is first. */
 uint32_t spot_look_up(const struct spot_table *table, const char *words, uint32_t most, uint32_t *ret_rows);
 
 /* spot_pictures.c */

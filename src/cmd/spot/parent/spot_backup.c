@@ -26,20 +26,38 @@ static bool backup_is_table(int file) {
     return scan_has(slice_of(head, kept), "outcome") || scan_has(slice_of(head, kept), "one_in");
 }
 
-static bool backup_is_needless(int file, struct slice next) {
+/* `ret_found` gets the file's hash, unless it can't be read. */
+static enum spot_mark backup_read_mark(int file, struct hash *ret_found) {
     uint8_t piece[BACKUP_PIECE_BYTES];
     struct sha256 sha256;
-    struct hash found, known;
+    struct hash known;
     ssize_t bytes;
     sha256_begin(&sha256);
     while ((bytes = read(file, piece, sizeof piece)) > 0) sha256_add(&sha256, piece, (size_t)bytes);
-    sha256_end(&sha256, &found);
-    if (bytes < 0) return false;
-    if (fgetxattr(file, BACKUP_ATTRIBUTE, &known, sizeof known) == (ssize_t)sizeof known &&
-        memcmp(&found, &known, sizeof known) == 0)
-        return true;
-    sha256_of(next, &known);
-    return memcmp(&found, &known, sizeof known) == 0;
+    if (bytes < 0) return SPOT_MARK_LOST;
+    sha256_end(&sha256, ret_found);
+    bytes = fgetxattr(file, BACKUP_ATTRIBUTE, &known, sizeof known);
+    if (bytes < 0 && errno == ENOTSUP) return SPOT_MARK_IMPOSSIBLE;
+    return bytes == (ssize_t)sizeof known && memcmp(ret_found, &known, sizeof known) == 0 ? SPOT_MARK_FITS
+                                                                                          : SPOT_MARK_LOST;
+}
+
+static bool backup_is_needless(int file, struct slice next) {
+    struct hash found = {0}, coming;
+    if (backup_read_mark(file, &found) == SPOT_MARK_FITS) return true;
+    sha256_of(next, &coming);
+    return memcmp(&found, &coming, sizeof coming) == 0;
+}
+
+enum spot_mark spot_backup_judge(const char *path) {
+    struct hash found;
+    const int file = owner_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (file < 0) return SPOT_MARK_LOST;
+    struct stat about;
+    const enum spot_mark mark =
+        fstat(file, &about) == 0 && S_ISREG(about.st_mode) ? backup_read_mark(file, &found) : SPOT_MARK_LOST;
+    (void)close(file);
+    return mark;
 }
 
 /* Creates it empty, and for its owner alone. */

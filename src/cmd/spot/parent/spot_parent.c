@@ -12,7 +12,6 @@
 #include "cmd/confined/broker.h"
 #include "cmd/confined/forwarded.h"
 #include "cmd/import/layout_options.h"
-#include "cmd/spot/parent/spot_backup.h"
 #include "cmd/spot/spot_options.h"
 #include "cmd/terminal/output.h"
 #include "home/interrupt.h"
@@ -21,7 +20,7 @@
 #include "text/text.h"
 
 /* A frame of CONFINED_SPOT_CHECK has one of these, a byte for the file or the kind of reply, and the body. */
-enum { SPOT_ASK_WRITE, SPOT_ASK_NEXT, SPOT_ASK_REPLY, SPOT_ASK_PROBE };
+enum { SPOT_ASK_WRITE, SPOT_ASK_JUDGE, SPOT_ASK_NEXT, SPOT_ASK_REPLY, SPOT_ASK_PROBE };
 enum { SPOT_ROUTES_MAX = 8, SPOT_PATTERN_BYTES = 160 };
 
 struct spot_parent {
@@ -62,6 +61,14 @@ int spot_parent_write(enum spot_file file, struct slice bytes, char ret_why[SPOT
     if (code != COMMAND_DONE) (void)snprintf(ret_why, SPOT_WHY_BYTES, "%s", answer.data + 1);
     free(answer.data);
     return code;
+}
+
+enum spot_mark spot_parent_judge(enum spot_file file) {
+    spot_parent_tell(SPOT_ASK_JUDGE, (uint8_t)file, slice_of(NULL, 0));
+    const struct channel_frame answer = confined_hear();
+    const enum spot_mark mark = (uint8_t)answer.data[0];
+    free(answer.data);
+    return mark;
 }
 
 char *spot_parent_next(void) {
@@ -114,7 +121,8 @@ static int spot_parent_replace(struct spot_parent *parent, uint8_t file, struct 
          now.st_mtim.tv_nsec != seen->st_mtim.tv_nsec))
         return command_refuse(
             invocation, status_name(STATUS_CONFLICT),
-            "another program has changed %s, so it was not replaced; stop the command and run it again", path);
+            "another program has changed %s, so it was not replaced; stop the command and run it again, which takes over the labels that were typed",
+            path);
     const int code = file < SPOT_FILE_SAMPLE ? spot_parent_write_output(parent, file, bytes)
                                              : output_write(invocation, path, bytes);
     parent->seen[file] = spot_parent_look(path);
@@ -160,6 +168,9 @@ static bool spot_parent_serve(void *context, const struct channel *channel, cons
     if (what == SPOT_ASK_WRITE && which < SPOT_FILE_LOCK && parent->paths.of[which] != NULL) {
         const uint8_t code = (uint8_t)spot_parent_replace(parent, which, body);
         (void)confined_answer(channel, slice_of(&code, 1), slice_of_text(command_last_error()), -1);
+    } else if (what == SPOT_ASK_JUDGE && which < SPOT_FILE_SAMPLE && parent->paths.of[which] != NULL) {
+        const uint8_t mark = (uint8_t)spot_backup_judge(parent->paths.of[which]);
+        (void)confined_answer(channel, slice_of(&mark, 1), slice_of(NULL, 0), -1);
     } else if (what == SPOT_ASK_NEXT && parent->server != NULL) {
         (void)confined_answer(channel, slice_of(NULL, 0), spot_parent_await(parent), -1);
     } else if (what == SPOT_ASK_REPLY && parent->server != NULL && which < SPOT_REPLIES) {
@@ -198,8 +209,11 @@ static int spot_parent_listen(struct spot_parent *parent) {
     int code = option_number(invocation, SPOT_PORT, 1, UINT16_MAX, 0, &port);
     if (code == COMMAND_DONE) code = spot_parent_lock(parent);
     if (code != COMMAND_DONE) return code;
-    for (int file = 0; file < SPOT_FILES; file++)
-        if (parent->paths.of[file] != NULL) parent->seen[file] = spot_parent_look(parent->paths.of[file]);
+    for (int file = 0; file < SPOT_FILES; file++) {
+        if (parent->paths.of[file] == NULL) continue;
+        parent->seen[file] = spot_parent_look(parent->paths.of[file]);
+        output_sweep(parent->paths.of[file]);
+    }
     (void)snprintf(shown, sizeof shown, "%s", option_text(invocation, SPOT_SHOW, ""));
     const mode_t mode = spot_parent_look(shown).st_mode;
     parent->server = spot_server_open((uint16_t)port, S_ISDIR(mode) ? shown : S_ISREG(mode) ? dirname(shown) : NULL);

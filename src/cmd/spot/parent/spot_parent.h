@@ -3,6 +3,7 @@
 #ifndef CMD_SPOT_PARENT_H
 #define CMD_SPOT_PARENT_H
 
+#include "cmd/spot/parent/spot_backup.h"
 #include "cmd/spot/parent/spot_server.h"
 #include "cmd/spot/spot_options.h"
 
@@ -17,6 +18,8 @@ int spot_parent_run(const struct invocation *invocation, int (*work)(const struc
 enum { SPOT_WHY_BYTES = 1024 };
 /* As output_write: the file is durable on success. `ret_why` gets the error that the parent has printed. */
 int spot_parent_write(enum spot_file file, struct slice bytes, char ret_why[SPOT_WHY_BYTES]);
+/* As spot_backup_judge. */
+enum spot_mark spot_parent_judge(enum spot_file file);
 /* As spot_server_next, for the caller to free; NULL at the end. */
 char *spot_parent_next(void);
 /* Whether the page could show each of these images. */

@@ -64,3 +64,24 @@ enum status spot_decide_table(struct spot_table *table) {
     table->check = draw_last_check(table->sample->draw);
     return STATUS_OK;
 }
+
+int8_t *spot_guess_rows(const struct spot_table *table, bool is_by_class) {
+    const struct spot_check *check = table->check;
+    struct crowd_ballot room[MEMBERS_MAX];
+    struct opinion_pool pool;
+    int8_t *guesses = malloc(table->votes->all.rows);
+    CHECK(guesses != NULL);
+    memcpy(guesses, table->verdicts.answers, table->votes->all.rows);
+    if (table->votes->numbers != NULL) return guesses;
+    void *memory = malloc(opinion_bytes(check->votes->members_count, check->size / 2));
+    CHECK(memory != NULL);
+    opinion_learn(check->votes, check->crowd, check->sample, check->size / 2, memory, &pool);
+    if (is_by_class) opinion_balance(&pool, check->sample, check->size / 2);
+    for (uint32_t row = 0; row < check->votes->rows; row++)
+        if (table->fates[row] != CREDIMUS_SPOT_LEFT_OUT)
+            guesses[row] = (int8_t)opinion_guess(&pool, crowd_row(check->votes, check->crowd, row, room),
+                                                 check->witnesses, check->ties[row])
+                               .answer;
+    free(memory);
+    return guesses;
+}

@@ -3,6 +3,7 @@
 #define CMD_SPOT_TABLE_H
 
 #include "cmd/spot/group/spot_group.h"
+#include "text/scan.h"
 
 struct spot_table {
     struct spot_session *session;
@@ -29,11 +30,19 @@ static inline int8_t spot_label(const struct spot_table *table, size_t row) {
     return (table->reviews[row] != CREDIMUS_NO_ANSWER ? table->reviews : table->verdicts.answers)[row];
 }
 
+/* A cell without the apostrophe that keeps a spreadsheet from computing it (publish/case_table.h). */
+static inline struct slice spot_unmark(struct slice cell) {
+    (void)scan_prefix(&cell, "'");
+    return cell;
+}
+
 /* spot_table.c */
 /* Ascending, for the caller to free. */
 uint32_t *spot_list_rows(const struct spot_table *table,
                          bool (*is_wanted)(const struct spot_table *table, size_t row), uint32_t *ret_count);
 enum status spot_decide_table(struct spot_table *table) MUST_USE;
+/* By row, the class that loose enough terms would give, for the caller to free. A group's terms are fixed, so it has just its verdicts. */
+int8_t *spot_guess_rows(const struct spot_table *table, bool is_by_class);
 
 /* spot_reviews.c */
 /* Those of --reviewed, after the page's own if `page_sheet` is not NULL. Refuses sheets that contradict each other. */
@@ -45,7 +54,6 @@ bool spot_is_table(struct slice text);
 enum status spot_read_typed(struct spot_table *table, struct input *input, int8_t *answers,
                             size_t *ret_count) MUST_USE;
 /* Before a file is replaced. The page takes over the labels that were typed into it, and counts them; otherwise they are refused. */
-enum status spot_spare_labels(struct spot_table *table, const char *path, const char *option,
-                              size_t *ret_taken) MUST_USE;
+enum status spot_spare_labels(struct spot_table *table, enum spot_file file, size_t *ret_taken) MUST_USE;
 
 #endif

@@ -1,15 +1,14 @@
 /* The labels that a person has typed into a spot check's table. The table is an output, but it is also where people see a gap or a wrong
  * verdict, so they mend it there, and writing it again must not undo that.
  *
- * An undecided row with an outcome is typed. Any other change shows only against the table as it is now computed, so it counts only if
- * the old one has the same sample and the same odds. What does not show is kept in a copy (parent/spot_backup.h). */
+ * An undecided row with an outcome is typed. A changed verdict shows against the pool's guess, which depends on the sample and hardly on
+ * the terms. In a table of another sample it can't be told from the others, so such a table is refused unless it is as it was written. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/num.h"
-#include "cmd/spot/table/spot_table.h"
-#include "conformal/lottery.h"
+#include "cmd/spot/table/spot_match.h"
 #include "import/jury/known.h"
 #include "reader/evidence/vote.h"
 #include "reader/table/sheet.h"
@@ -20,13 +19,15 @@ enum { TYPED_SUBJECT, TYPED_STATUS, TYPED_OUTCOME, TYPED_ODDS, TYPED_BALLOTS, TY
 static const struct sheet_column typed_columns[TYPED_COLUMNS] = {
     {{"subject"}}, {{"status"}}, {{"outcome"}}, {{"one_in"}}, {{"ballots"}}};
 enum { TYPED_HEAD_BYTES = 4096, TYPED_SHOWN_BYTES = 80, TYPED_NAMED_MAX = 50 };
-#define TYPED_NO_ROW UINT32_MAX
+/* If more than one verdict in so many differs, rows that were found by their place alone have been moved. */
+enum { TYPED_MOVED_ONE_IN = 4 };
 #define TYPED_SHOWN(text)                                                                                            \
     (int)num_min_size((text).bytes, TYPED_SHOWN_BYTES), (text).bytes > 0 ? (const char *)(text).data : ""
 
 enum typed_kind {
     TYPED_GAP,     /* in a row for which no program wrote a label */
     TYPED_VERDICT, /* in place of the verdict */
+    TYPED_ERASED,  /* a blank in place of the verdict */
     TYPED_ANSWER,  /* a person's answer, which a sheet may have changed since */
     TYPED_ASIDE,   /* in a further column */
 };
@@ -35,19 +36,20 @@ struct typed_table {
     struct spot_table *table;
     const char *name;
     struct typed_label {
-        uint64_t line;
+        uint64_t line, odds;
         struct slice subject, word;
         uint32_t row;
         enum typed_kind kind;
     } * labels;
     size_t count;
-    bool is_other;           /* it is not the table that is decided now */
-    uint64_t most_undecided; /* the highest odds that were not enough there */
+    bool is_untouched, is_suspect; /* neither, if the file system can't tell */
+    bool is_other;                 /* it is of another sample, or its rows can't be told apart */
 
-    uint32_t next;           /* the row that follows if nobody has sorted the table */
-    struct checked subjects; /* once somebody has */
-    uint32_t *rows;
-    bool *is_seen;
+    /* What its rows have shown. */
+    struct spot_match match;
+    bool *is_seen, has_other_odds, has_other_answers;
+    size_t checked, verdicts;
+    uint64_t most_undecided, least_decided; /* odds */
 };
 
 bool spot_is_table(struct slice text) {
@@ -58,37 +60,10 @@ bool spot_is_table(struct slice text) {
 
 /* Reading. */
 
-static struct slice typed_unmark(struct slice cell) {
-    (void)scan_prefix(&cell, "'"); /* publish/case_table.h */
-    return cell;
-}
-
-static uint32_t typed_find_row(struct typed_table *typed, struct slice cell) {
-    struct spot_table *table = typed->table;
-    uint32_t count;
-    while (typed->next < table->votes->all.rows && table->fates[typed->next] == CREDIMUS_SPOT_LEFT_OUT) typed->next++;
-    if (typed->next < table->votes->all.rows &&
-        slice_equal(sheet_trim(lottery_subject(&table->votes->all, typed->next)), typed_unmark(cell)))
-        return typed->next++;
-    if (typed->rows == NULL) {
-        typed->rows = spot_list_cases(table->sample, &count);
-        const struct sample_cases cases = spot_cases(table->sample, typed->rows, count);
-        spot_begin_answers(table->sample, &cases, &typed->subjects);
-        /* A group's subject can recur, and then only the order tells its cases apart. */
-        typed->is_other |= typed->subjects.subjects.count < count;
-    }
-    const struct dictionary_entry *entry =
-        typed_unmark(cell).bytes > 0 ? dictionary_find(&typed->subjects.subjects, typed_unmark(cell)) : NULL;
-    if (entry == NULL && cell.bytes > 0) entry = dictionary_find(&typed->subjects.subjects, cell);
-    if (entry == NULL) return TYPED_NO_ROW;
-    typed->next = typed->rows[entry->value] + 1;
-    return typed->rows[entry->value];
-}
-
 /* CREDIMUS_NO_ANSWER if it is none. */
 static int8_t typed_find_class(const struct spot_table *table, struct slice word) {
     for (uint32_t c = 0; c < table->votes->all.classes_count; c++)
-        if (slice_equal(typed_unmark(word), slice_of_text(table->votes->all.classes[c]))) return (int8_t)c;
+        if (slice_equal(spot_unmark(word), slice_of_text(table->votes->all.classes[c]))) return (int8_t)c;
     if (word.bytes == 0 || slice_equal(word, slice_of_text(SPOT_NO_CLASS))) return CREDIMUS_SPOT_NO_CLASS;
     const uint32_t class = vote_find(table->votes->predictions.hypotheses, word, PLAIN_NO_VOTE);
     return (int8_t)(class != PLAIN_NO_VOTE ? (int)class : CREDIMUS_NO_ANSWER);
@@ -107,49 +82,120 @@ static void typed_add(struct typed_table *typed, struct typed_label label) {
     typed->labels[typed->count++] = label;
 }
 
-static void typed_take_row(struct typed_table *typed, const struct sheet *sheet, const struct sheet_row *row) {
+/* Notes how the row differs from today's, and returns its case. */
+static uint32_t typed_compare_row(struct typed_table *typed, const struct typed_label *label, bool is_checked,
+                                  bool has_odds) {
     const struct spot_table *table = typed->table;
-    const struct slice status = row->fields[TYPED_STATUS], word = row->fields[TYPED_OUTCOME];
-    const uint64_t odds = typed_read_odds(row->fields[TYPED_ODDS]);
-    const bool is_decided = slice_equal(status, slice_of_text("decided")),
-               is_checked = slice_equal(status, slice_of_text("checked"));
-    const bool is_reviewed = odds == 0 && slice_equal(status, slice_of_text("reviewed"));
-    struct typed_label label = {row->line, row->fields[TYPED_SUBJECT], word, TYPED_NO_ROW, TYPED_GAP};
-    const uint32_t at = typed->is_other ? TYPED_NO_ROW : typed_find_row(typed, label.subject);
-    if (at != TYPED_NO_ROW) {
-        typed->is_other |= typed->is_seen[at] || is_checked != (table->fates[at] == CREDIMUS_SPOT_CHECKED) ||
-                           (!is_reviewed && sheet->has[TYPED_ODDS] && odds != table->verdicts.odds[at]);
-        typed->is_seen[at] = true;
-        label.row = at;
+    if (table->fates == NULL || (typed->is_other && !typed->is_suspect)) return SPOT_NO_ROW;
+    const uint32_t row = spot_match_row(&typed->match, label->subject);
+    if (row == SPOT_NO_ROW) return row;
+    typed->is_other |= typed->is_seen[row] || is_checked != (table->fates[row] == CREDIMUS_SPOT_CHECKED);
+    typed->has_other_odds |= has_odds && label->odds != table->verdicts.odds[row];
+    typed->is_seen[row] = true;
+    typed->checked += is_checked;
+    return row;
+}
+
+static void typed_take_answer(struct typed_table *typed, struct typed_label label, bool is_checked) {
+    label.kind = TYPED_ANSWER;
+    if (is_checked && label.row == SPOT_NO_ROW) return;
+    if (is_checked) {
+        const int8_t then = typed_find_class(typed->table, label.word),
+                     now = typed->table->verdicts.answers[label.row];
+        const bool differs = then == CREDIMUS_SPOT_NO_CLASS ? now >= 0 : then != now;
+        typed->has_other_answers |= differs;
+        if (!differs || label.word.bytes == 0) return;
     }
-    if (is_checked || is_reviewed) {
-        label.kind = TYPED_ANSWER;
-        if (at != TYPED_NO_ROW &&
-            (is_reviewed || (word.bytes > 0 && typed_find_class(table, word) != table->verdicts.answers[at])))
-            typed_add(typed, label);
-    } else if (is_decided && (odds > 0 || !sheet->has[TYPED_ODDS])) {
-        label.kind = TYPED_VERDICT;
-        if (at != TYPED_NO_ROW && word.bytes > 0 &&
-            (table->fates[at] != CREDIMUS_SPOT_DECIDED ||
-             typed_find_class(table, word) != table->verdicts.answers[at]))
-            typed_add(typed, label);
-    } else if (word.bytes > 0) {
+    typed_add(typed, label);
+}
+
+static void typed_take_verdict(struct typed_table *typed, struct typed_label label, bool is_decided_now) {
+    label.kind = label.word.bytes > 0 ? TYPED_VERDICT : TYPED_ERASED;
+    typed->verdicts++;
+    if (is_decided_now) typed->least_decided = num_min_u64(typed->least_decided, label.odds);
+    if (!is_decided_now || typed_find_class(typed->table, label.word) != typed->table->verdicts.answers[label.row])
         typed_add(typed, label);
+}
+
+static void typed_take_row(struct typed_table *typed, const struct sheet *sheet, const struct sheet_row *row) {
+    const struct slice status = row->fields[TYPED_STATUS];
+    struct typed_label label = {row->line, typed_read_odds(row->fields[TYPED_ODDS]), row->fields[TYPED_SUBJECT],
+                                row->fields[TYPED_OUTCOME], .kind = TYPED_GAP};
+    const bool is_checked = slice_equal(status, slice_of_text("checked"));
+    const bool is_reviewed = label.odds == 0 && slice_equal(status, slice_of_text("reviewed"));
+    label.row = typed_compare_row(typed, &label, is_checked, sheet->has[TYPED_ODDS] && !is_reviewed);
+    const bool is_decided_now = label.row != SPOT_NO_ROW && typed->table->fates[label.row] == CREDIMUS_SPOT_DECIDED;
+    if (is_checked || is_reviewed) {
+        typed_take_answer(typed, label, is_checked);
+    } else if (typed->is_untouched) {
+        return;
+    } else if (slice_equal(status, slice_of_text("decided")) && (label.odds > 0 || !sheet->has[TYPED_ODDS])) {
+        typed_take_verdict(typed, label, is_decided_now);
+    } else if (label.word.bytes > 0 || is_decided_now) {
+        typed_add(typed, label); /* a blank stays only if its odds were those of a verdict */
     }
-    if (!is_decided && !is_checked && !is_reviewed && odds > typed->most_undecided) typed->most_undecided = odds;
+    if (!is_decided_now && label.word.bytes == 0 && slice_equal(status, slice_of_text("undecided")))
+        typed->most_undecided = num_max_u64(typed->most_undecided, label.odds);
     for (uint32_t i = 0; i < sheet->record.count; i++) {
-        label = (struct typed_label){row->line, label.subject, sheet->record.fields[i], at, TYPED_ASIDE};
-        if ((i >= sheet->width || sheet->place[i] < 0) && typed_find_class(table, sheet_trim(label.word)) >= 0)
+        label.word = sheet->record.fields[i];
+        label.kind = TYPED_ASIDE;
+        if ((i >= sheet->width || sheet->place[i] < 0) && typed_find_class(typed->table, sheet_trim(label.word)) >= 0)
             typed_add(typed, label);
     }
 }
 
-/* Where there is no verdict now, "decided" may be from looser terms. It was typed if the same odds left another case undecided. */
-static bool typed_is_certain(const struct typed_table *typed, const struct typed_label *label) {
-    if (label->kind == TYPED_GAP || label->kind == TYPED_ASIDE) return true;
-    if (typed->is_other) return false;
-    return label->kind == TYPED_ANSWER || typed->table->fates[label->row] == CREDIMUS_SPOT_DECIDED ||
-           typed->table->verdicts.odds[label->row] <= typed->most_undecided;
+static bool typed_differs(const struct typed_table *typed, const struct typed_label *label, const int8_t *guesses) {
+    return label->row == SPOT_NO_ROW || typed_find_class(typed->table, label->word) != guesses[label->row];
+}
+
+static size_t typed_count_changed(const struct typed_table *typed, const int8_t *guesses) {
+    size_t count = 0;
+    for (size_t i = 0; i < typed->count; i++)
+        count += typed->labels[i].kind == TYPED_VERDICT && typed_differs(typed, &typed->labels[i], guesses);
+    return count;
+}
+
+/* Other odds alone come from other terms. Of the terms, only --by-class changes the guesses. */
+static bool typed_is_of_other_pool(const struct typed_table *typed, const int8_t *guesses) {
+    const struct spot_table *table = typed->table;
+    const size_t changed = typed_count_changed(typed, guesses);
+    if (typed->match.is_guessed && (typed->has_other_odds || changed * TYPED_MOVED_ONE_IN > typed->verdicts))
+        return true;
+    if (!typed->has_other_odds) return false;
+    if (typed->has_other_answers || typed->checked < table->check->size || table->votes->numbers != NULL) return true;
+    int8_t *others = spot_guess_rows(table, !table->check->terms.is_by_class);
+    const bool fits_better = typed_count_changed(typed, others) < changed;
+    free(others);
+    return fits_better;
+}
+
+static bool typed_is_label(const struct typed_table *typed, struct typed_label *label, const int8_t *guesses) {
+    const bool is_known = label->row != SPOT_NO_ROW && !typed->is_other;
+    if (label->kind == TYPED_GAP && label->word.bytes == 0) {
+        label->kind = TYPED_ERASED;
+        return is_known && label->odds > 0 && label->odds >= typed->least_decided;
+    }
+    if (label->kind == TYPED_GAP || label->kind == TYPED_ASIDE || label->kind == TYPED_ERASED) return true;
+    if (!is_known && !typed->is_suspect) return false;
+    if (label->kind == TYPED_ANSWER)
+        return is_known || label->row == SPOT_NO_ROW || typed->table->fates[label->row] != CREDIMUS_SPOT_CHECKED;
+    /* The pool's own guess was typed too, if the same odds left another case undecided. */
+    return typed_differs(typed, label, guesses) || (is_known && label->odds <= typed->most_undecided);
+}
+
+/* Of the rows that differ, keeps those that no other terms explain. */
+static void typed_sift(struct typed_table *typed) {
+    const struct spot_table *table = typed->table;
+    int8_t *guesses = NULL;
+    size_t kept = 0;
+    if (table->fates != NULL && typed->count > 0) {
+        guesses = spot_guess_rows(table, table->check->terms.is_by_class != 0);
+        typed->is_other = typed->is_other || typed_is_of_other_pool(typed, guesses);
+    }
+    for (size_t i = 0; i < typed->count; i++)
+        if (typed_is_label(typed, &typed->labels[i], guesses)) typed->labels[kept++] = typed->labels[i];
+    typed->count = kept;
+    free(guesses);
 }
 
 /* The labels borrow the text. */
@@ -163,16 +209,14 @@ static enum status typed_read_table(struct typed_table *typed, struct input *inp
     for (uint32_t i = 0; i < sheet.width; i++)
         if (sheet.place[i] == TYPED_STATUS) sheet.key = i + 1;
     typed->is_other = typed->table->fates == NULL;
+    typed->match.table = typed->table;
+    typed->least_decided = UINT64_MAX;
     typed->is_seen = calloc(typed->table->votes->all.rows + 1, sizeof *typed->is_seen);
     CHECK(typed->is_seen != NULL);
     while ((status = sheet_next(&sheet, &row, &blame)) == STATUS_OK) typed_take_row(typed, &sheet, &row);
     free(typed->is_seen);
-    free(typed->rows);
-    checked_free(&typed->subjects);
-    size_t kept = 0;
-    for (size_t i = 0; i < typed->count; i++)
-        if (typed_is_certain(typed, &typed->labels[i])) typed->labels[kept++] = typed->labels[i];
-    typed->count = kept;
+    typed->is_other |= !spot_match_end(&typed->match);
+    typed_sift(typed);
     return status == STATUS_NOT_FOUND
                ? STATUS_OK
                : input_refuse(&typed->table->session->run.importer, input->name, status, &blame,
@@ -182,9 +226,12 @@ static enum status typed_read_table(struct typed_table *typed, struct input *inp
 /* Taking over. */
 
 static enum status typed_refuse(const struct typed_table *typed, const struct typed_label *label, const char *why) {
+    const bool is_sure = (label->kind != TYPED_VERDICT && label->kind != TYPED_ANSWER) ||
+                         (!typed->is_other && label->row != SPOT_NO_ROW);
     return importer_fail(&typed->table->session->run.importer, STATUS_CONFLICT,
-                         "%s:%" PRIu64 ": \"%.*s\" was typed in for \"%.*s\", %s", typed->name, label->line,
-                         TYPED_SHOWN(label->word), TYPED_SHOWN(label->subject), why);
+                         "%s:%" PRIu64 ": \"%.*s\" %s typed in for \"%.*s\", %s", typed->name, label->line,
+                         TYPED_SHOWN(label->word), is_sure ? "was" : "may have been", TYPED_SHOWN(label->subject),
+                         why);
 }
 
 static enum status typed_check(const struct typed_table *typed, const struct typed_label *label, int8_t *ret_answer) {
@@ -194,11 +241,21 @@ static enum status typed_check(const struct typed_table *typed, const struct typ
         return typed_refuse(
             typed, label,
             "in a further column. Call that \"truth\", and give the file under another name after --reviewed");
-    if (typed->is_other)
+    if (label->kind == TYPED_ERASED ||
+        (label->word.bytes == 0 && !typed->is_other && label->row != SPOT_NO_ROW && table->reviews[label->row] >= 0))
+        return importer_fail(
+            &table->session->run.importer, STATUS_CONFLICT,
+            "%s:%" PRIu64
+            ": the label of \"%.*s\" was erased, and would come back; type its class there, or " SPOT_NO_CLASS,
+            typed->name, label->line, TYPED_SHOWN(label->subject));
+    if (typed->is_other && typed->match.is_guessed)
         return typed_refuse(
             typed, label,
-            "but that table is of another draw, or of other terms. Give the options that made it, or move it away");
-    if (label->row == TYPED_NO_ROW)
+            "but that table's subjects are not those of these cases, and its rows don't match by their order. If a spreadsheet has rewritten them, put the rows back in order, and give the options that made it. Else move it away");
+    if (typed->is_other)
+        return typed_refuse(typed, label,
+                            "but that table is of another sample. Give the options that made it, or move it away");
+    if (label->row == SPOT_NO_ROW)
         return typed_refuse(
             typed, label, "which is no case of this table; if a spreadsheet has rewritten the subject, put it back");
     if (table->fates[label->row] == CREDIMUS_SPOT_CHECKED)
@@ -211,7 +268,7 @@ static enum status typed_check(const struct typed_table *typed, const struct typ
 }
 
 enum status spot_read_typed(struct spot_table *table, struct input *input, int8_t *answers, size_t *ret_count) {
-    struct typed_table typed = {table, .name = input->name};
+    struct typed_table typed = {table, .name = input->name, .is_suspect = true};
     enum status status = typed_read_table(&typed, input);
     for (size_t i = 0; i < typed.count && status == STATUS_OK; i++) {
         int8_t answer;
@@ -238,20 +295,22 @@ static bool typed_is_outdated(const struct spot_table *table, const char *path) 
     return is_outdated;
 }
 
-/* Keeps the labels that the new table would lose. An answer gives way to a newer sheet, and to a command that leaves its sheet out. */
+/* Keeps the labels that the new table would lose. Unless it may have been retyped, an answer gives way to a newer sheet, and to a command
+ * that leaves its sheet out. */
 static void typed_keep_new(struct typed_table *typed, bool is_outdated) {
     struct spot_table *table = typed->table;
     size_t kept = 0, dropped = 0;
     for (size_t i = 0; i < typed->count; i++) {
         const struct typed_label *label = &typed->labels[i];
-        const bool is_known = label->row != TYPED_NO_ROW && !typed->is_other;
-        if (is_known && typed_find_class(table, sheet_trim(label->word)) == spot_label(table, label->row) &&
+        const bool is_known = label->row != SPOT_NO_ROW && !typed->is_other;
+        if (is_known && label->kind != TYPED_ERASED &&
+            typed_find_class(table, sheet_trim(label->word)) == spot_label(table, label->row) &&
             (label->kind == TYPED_ASIDE || table->reviews[label->row] != CREDIMUS_NO_ANSWER))
             continue;
         const bool is_left_out = is_known && !spot_has_page(table->session) &&
                                  table->fates[label->row] != CREDIMUS_SPOT_CHECKED &&
                                  table->reviews[label->row] == CREDIMUS_NO_ANSWER;
-        if (label->kind != TYPED_ANSWER || !(is_outdated || is_left_out))
+        if (label->kind != TYPED_ANSWER || typed->is_suspect || !(is_outdated || is_left_out))
             typed->labels[kept++] = *label;
         else if (dropped++ < (spot_has_page(table->session) ? TYPED_NAMED_MAX : 1))
             known_warn(
@@ -264,36 +323,57 @@ static void typed_keep_new(struct typed_table *typed, bool is_outdated) {
         known_warn(table->session->warnings, "%s: answers that give way, in all: %zu", typed->name, dropped);
 }
 
-static enum status typed_take_over(const struct typed_table *typed, const struct typed_label *label) {
+/* The table says what the page had when it was written, so only a reviewed row that was saved after the page's sheet can be retyped. */
+static enum status typed_take_over(const struct typed_table *typed, const struct typed_label *label,
+                                   bool is_outdated) {
     struct spot_table *table = typed->table;
     char why[SPOT_WHY_BYTES];
     int8_t answer;
     TRY(typed_check(typed, label, &answer));
-    /* A reviewed row that differs may as well be from before the page's answer, in a spreadsheet that was left open. */
-    if (table->reviews[label->row] == CREDIMUS_NO_ANSWER) {
-        table->reviews[label->row] = answer;
-        return STATUS_OK;
+    const int8_t earlier = table->reviews[label->row];
+    const bool may_be_retyped = label->kind == TYPED_ANSWER && typed->is_suspect;
+    if (earlier != CREDIMUS_NO_ANSWER && (!may_be_retyped || is_outdated)) {
+        (void)snprintf(why, sizeof why, "but the page has \"%s\". Agree on one, and correct the table or %.512s%s",
+                       spot_word(table->votes, earlier), table->session->paths.of[SPOT_FILE_REVIEW],
+                       may_be_retyped ? ". If the table is right, just save it again" : "");
+        return typed_refuse(typed, label, why);
     }
-    (void)snprintf(why, sizeof why, "but the page has \"%s\". Agree on one, and correct the table or %.512s",
-                   spot_word(table->votes, table->reviews[label->row]), table->session->paths.of[SPOT_FILE_REVIEW]);
-    return typed_refuse(typed, label, why);
+    if (earlier != CREDIMUS_NO_ANSWER)
+        known_warn(table->session->warnings, "%s:%" PRIu64 ": \"%.*s\" replaces the page's \"%s\" for \"%.*s\"",
+                   typed->name, label->line, TYPED_SHOWN(label->word), spot_word(table->votes, earlier),
+                   TYPED_SHOWN(label->subject));
+    table->reviews[label->row] = answer;
+    return STATUS_OK;
 }
 
-enum status spot_spare_labels(struct spot_table *table, const char *path, const char *option, size_t *ret_taken) {
+/* Without the page there is no sheet to keep them in. */
+static enum status typed_refuse_all(const struct typed_table *typed, enum spot_file file) {
+    const struct typed_label *first = &typed->labels[0];
+    int8_t answer;
+    if (typed->is_other || first->row == SPOT_NO_ROW || first->kind == TYPED_ERASED)
+        TRY(typed_check(typed, first, &answer));
+    return importer_fail(
+        &typed->table->session->run.importer, STATUS_CONFLICT,
+        "%s has labels that were typed in, so it was not replaced: %zu, of which the first is \"%.*s\" for \"%.*s\". Give %s another name; --reviewed then takes them from this file",
+        typed->name, typed->count, TYPED_SHOWN(first->word), TYPED_SHOWN(first->subject), spot_option_of(file));
+}
+
+enum status spot_spare_labels(struct spot_table *table, enum spot_file file, size_t *ret_taken) {
     struct input old;
-    path = spot_old_file(path);
+    const char *path = spot_old_file(table->session->paths.of[file]);
     if (path == NULL) return STATUS_OK;
     TRY(input_load(&table->session->run.importer, path, &old));
-    struct typed_table typed = {table, .name = old.name};
+    const enum spot_mark mark = spot_parent_judge(file);
+    const bool is_outdated = typed_is_outdated(table, path);
+    /* Where no file can be marked, a job that replaces its table every day must go on. */
+    struct typed_table typed = {table, .name = old.name, .is_untouched = mark == SPOT_MARK_FITS,
+                                .is_suspect = mark == SPOT_MARK_LOST ||
+                                              (mark == SPOT_MARK_IMPOSSIBLE && spot_has_page(table->session))};
     enum status status = spot_is_table(slice_of(old.text, old.bytes)) ? typed_read_table(&typed, &old) : STATUS_OK;
-    if (status == STATUS_OK) typed_keep_new(&typed, typed_is_outdated(table, path));
-    if (status == STATUS_OK && typed.count > 0 && ret_taken == NULL)
-        status = importer_fail(
-            &table->session->run.importer, STATUS_CONFLICT,
-            "%s has labels that were typed in, so it was not replaced: %zu, of which the first is \"%.*s\" for \"%.*s\". Give %s another name; --reviewed then takes them from this file",
-            old.name, typed.count, TYPED_SHOWN(typed.labels[0].word), TYPED_SHOWN(typed.labels[0].subject), option);
+    if (status == STATUS_OK) typed_keep_new(&typed, is_outdated);
+    if (status == STATUS_OK && typed.count > 0 && ret_taken == NULL) status = typed_refuse_all(&typed, file);
     for (size_t i = 0; i < typed.count && status == STATUS_OK; i++)
-        status = typed_take_over(&typed, &typed.labels[i]);
+        status = typed_take_over(&typed, &typed.labels[i], is_outdated);
     if (status == STATUS_OK && ret_taken != NULL) *ret_taken = typed.count;
     free(typed.labels);
     input_free(&old);

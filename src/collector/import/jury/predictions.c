@@ -209,10 +209,10 @@ static enum status predictions_read(struct importer *importer, struct input *inp
     const size_t classes = json_array_size(hypotheses);
     if (classes < HYPOTHESES_MIN || classes > HYPOTHESES_MAX)
         return importer_fail(
-            importer, STATUS_BAD_VALUE, "a calibrated jury has %d to %d classes, and there are %s (--hypotheses)",
+            importer, STATUS_BAD_VALUE, "there must be %d to %d classes (--hypotheses), and there are %s",
             HYPOTHESES_MIN, HYPOTHESES_MAX,
             classes > HYPOTHESES_MAX
-                ? "more. If ids were taken for labels, add --column subject=NAME. Else merge the rare classes, or if they are stray replies, add --map '*=skip' and name the others"
+                ? "more: merge the rare classes, or if they are stray replies, add --map '*=skip' and name the others. If ids were taken for labels, add --column subject=NAME"
                 : "fewer");
     for (uint32_t h = 0; h < classes; h++)
         for (uint32_t other = 0; other < classes; other++)

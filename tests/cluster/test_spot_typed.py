@@ -1,0 +1,136 @@
+"""A label that is typed into a spot check's table is taken over or named, whatever a spreadsheet or other options do to that table."""
+
+import subprocess
+import sys
+import unittest
+
+import skips
+from test_spot_check import PETS, Batch, Rows
+from test_spot_page import Page
+
+PADDED = [f"{i:05}" for i in range(300)]
+# All but a few of these are alike in their first 15 digits.
+LONG = [str(1234567890123456789 + 7 * i) for i in range(300)]
+LINE = "--sample s.csv -o out.csv"
+
+
+class Typing(Batch):
+    def begin(self, subjects: list[str]) -> Rows:
+        """The table of a closed sample."""
+        for old in self.folder.glob("out*"):
+            old.unlink()
+        self.lay_out(4, subjects, skill=0.45)
+        self.write("s.csv", self.filled())
+        self.resume()
+        return self.read("out.csv")
+
+    def open(self, more: str = "") -> Page:
+        return Page(self, self.folder, [*self.files, *f"{LINE} {more}".split()])
+
+    def resume(self, more: str = "") -> str:
+        page = self.open(more)
+        self.assertEqual(page.stop()[0], 0)
+        return page.said
+
+    def correct(self, table: Rows) -> dict[str, str]:
+        """Changes the five least sure verdicts, which stricter terms would leave undecided."""
+        rows = sorted((it for it in table if it[1] == "decided"), key=lambda it: int(it[3]))[:5]
+        for row in rows:
+            row[2] = PETS[PETS.index(row[2]) - 1]
+        return {row[0].removeprefix("'"): row[2] for row in rows}
+
+    def reviews(self, name: str = "out.csv") -> dict[str, str]:
+        return {row[0].removeprefix("'"): row[2] for row in self.read(name) if row[1] == "reviewed"}
+
+    def is_refused(self, table: Rows, cause: str, more: str = "") -> None:
+        self.write("out.csv", table)
+        self.assertRegex(self.call(f"--web {LINE} {more}", 1), cause)
+        self.assertEqual(self.read("out.csv"), table)
+
+    def test_a_table_goes_through_libreoffice_and_back(self) -> None:
+        if not skips.can_try("a table from LibreOffice", skips.missing("soffice")):
+            return
+        office = ["soffice", f"-env:UserInstallation={self.folder.as_uri()}/profile", "--headless", "--convert-to"]
+        for subjects in PADDED, LONG:
+            wanted = self.correct(table := self.begin(subjects))
+            self.write("out.csv", table)
+            for words in ["ods", "out.csv"], ["csv", "out.ods"]:
+                subprocess.run([*office, *words], cwd=self.folder, check=True, capture_output=True)
+            self.assertEqual({row[0] for row in self.read("out.csv")} & set(subjects), set())
+            self.call("--sample s.csv --reviewed out.csv -o next.csv")
+            self.resume()
+            self.assertEqual((self.reviews(), self.reviews("next.csv")), (wanted, wanted))
+            (self.folder / "next.csv").unlink()
+
+    def test_rewritten_subjects_are_found_by_their_number_or_their_place(self) -> None:
+        dates = [f"MARCH{i}" if 0 < i < 30 else f"gene{i}" for i in range(300)]
+        for subjects, rewrite, is_sorted in [
+            (PADDED, int, True),
+            ([*PADDED[:150], *map(str, range(150))], int, False),
+            (LONG, lambda it: f"{int(it):.5E}".replace(".", ","), False),
+            (dates, lambda it: it.replace("MARCH", "Mar-"), False),
+        ]:
+            head, *rows = self.begin(subjects)
+            wanted = self.correct(rows)
+            rows = [[str(rewrite(row[0])), *row[1:]] for row in rows]
+            by_outcome = [head, *sorted(rows, key=lambda it: it[2])]
+            if not is_sorted:
+                self.is_refused(by_outcome, "may have been typed in")
+            self.write("out.csv", by_outcome if is_sorted else [head, *rows])
+            self.resume()
+            self.assertEqual(self.reviews(), wanted)
+
+    def test_other_terms_lose_no_correction(self) -> None:
+        for more in "--confidence 80", "--one-in 60", "--one-in 3":
+            wanted = self.correct(table := self.begin(PADDED))
+            self.write("out.csv", table)
+            self.assertIn("typed in, so it was not replaced: 5", self.call(f"{LINE} {more}", 1))
+            self.resume(more)
+            self.assertEqual(self.reviews(), wanted)
+
+    def test_an_erased_verdict_is_named(self) -> None:
+        table = self.begin(PADDED)
+        row = next(it for it in table if it[1] == "decided")
+        for status in "decided", "undecided", "":
+            row[1:3] = status, ""
+            self.is_refused(table, f'the label of "{row[0]}" was erased')
+        row[2] = "(no class)"
+        self.write("out.csv", table)
+        self.resume()
+        self.assertEqual(self.reviews(), {row[0]: ""})
+
+    def test_an_own_label_can_be_retyped_also_while_the_command_runs(self) -> None:
+        wanted = self.correct(table := self.begin(PADDED))
+        self.write("out.csv", table)
+        self.resume()
+        row = next(it for it in self.read("out.csv") if it[1] == "reviewed")
+
+        def retype() -> Rows:
+            row[2] = wanted[row[0]] = PETS[PETS.index(row[2]) - 1]
+            self.write("out.csv", rows := [row if it[0] == row[0] else it for it in self.read("out.csv")])
+            return rows
+
+        retype()
+        self.assertRegex(self.resume(), f'"{row[2]}" replaces the page\'s "..." for "{row[0]}"')
+        page = self.open()
+        table = retype()
+        other = page.call("find", words=next(it[0] for it in table if it[1] == "decided"))["found"]["cases"][0]
+        reply = page.answer(page.call("view", stage="review", place=other["place"]), -2)
+        self.assertEqual((reply["saved"], "another program" in reply["error"], page.stop()[0]), (True, True, 1))
+        self.assertRegex(self.call(f"--web {LINE}", 1), f'"{row[2]}" was typed in for "{row[0]}".*save it again')
+        self.write("out.csv", table)
+        self.resume()
+        self.assertEqual(self.reviews(), wanted | {other["subject"]: ""})
+
+    def test_what_a_kill_has_left_is_removed(self) -> None:
+        self.begin(PADDED)
+        with subprocess.Popen(["true"]) as ended:
+            names = [f"out.review.csv.{ended.pid}.tmp", "out.csv.1.tmp", f"other.csv.{ended.pid}.tmp"]
+        for name in names:
+            self.write(name, [])
+        self.resume()
+        self.assertEqual({it.name for it in self.folder.glob("*.tmp")}, set(names[1:]))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
