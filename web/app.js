@@ -65,6 +65,7 @@ function draw() {
   if (isLoaded) view.draw?.();
   drawFrame(connection, tab, isLoaded);
   drawPinning();
+  dispatchEvent(new Event('credimus:drawn'));
 }
 
 /** @param {Visit} visit */
@@ -75,6 +76,7 @@ async function load(visit) {
   connection.tookMs = performance.now() - startMs;
   const hadFailed = connection.failure !== null;
   connection.failure = results.find((result) => result.status === 'rejected')?.reason ?? null;
+  group.isCurrent = results[0].status === 'fulfilled' && connection.failure?.code !== 0;
   if (!connection.failure) {
     connection.answeredMs = Date.now();
     visit.isLoaded = true;

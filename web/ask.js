@@ -2,15 +2,14 @@
 import { folded, hint, html, render, theirs } from './dom.js';
 import { choice, choices, field, form, input, onlyIf, select } from './form.js';
 import { durationOf } from './format.js';
-import { group, nameOf } from './group.js';
+import { group, isAccepted, nameOf, write } from './group.js';
 import { backToList } from './belief.js';
 import * as is from './model.js';
-import { post } from './net.js';
 import { mayWrite, signInPrompt } from './session.js';
 
 /** @import { Values } from './form.js' */
 
-const readAsked = is.object({ question: is.questionId, ack: is.text, exists: is.isTrue });
+const readAsked = is.object({ question: is.questionId, ack: is.text, seq: is.maybe(is.count), exists: is.isTrue });
 
 const RULES_TRIMMED = 8;
 const DAY_S = 86400;
@@ -34,10 +33,11 @@ async function submitAsk(values) {
     wait_for_all: Boolean(wait),
   };
   const chosen = Object.fromEntries(Object.entries(options).filter(([, value]) => value));
-  const { question, exists, ack } = readAsked(await post('/v1/questions', { title, ...askAnswers(values), ...chosen }));
+  const { question, exists, ack, seq } = readAsked(await write('/v1/questions', { title, ...askAnswers(values), ...chosen }));
   const link = html('a', { href: `#/questions/${question}` }, 'Open it');
   if (exists) return ['This question has already been asked. ', link];
-  if (ack !== 'committed' && ack !== 'final') return ['Your question is saved on this member. The group has not accepted it yet. ', link];
+  const isDone = () => isAccepted({ ack, seq: seq ?? Infinity });
+  if (!isDone()) return { isDone, waiting: 'Your question is saved on this member. The group has not accepted it yet.', done: ['The group has accepted your question. ', link] };
   if (location.hash === '#/ask') location.hash = link.hash;
   return null;
 }

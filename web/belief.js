@@ -1,6 +1,6 @@
 // A question's belief in words: the answer, its basis, and what is missing.
 import { hint, html, theirList, theirs } from './dom.js';
-import { durationOf, plural, probability, sentence, timeOf } from './format.js';
+import { durationOf, figure, leadOdds, plural, probability, sentence, timeOf } from './format.js';
 import { group, memory, nameOf } from './group.js';
 
 /** @import { Finding, Question } from './model.js' */
@@ -87,11 +87,19 @@ export function witnessesOf(finding) {
     objectors.length > 0 ? objectionOf(finding) : witnesses >= wanted && standing === 'unlisted' && hint('Their reports are too weak for the topic’s terms.')];
 }
 
-/** @param {Question} question */
-export function whatIsMissing({ lacks, status }) {
+/** The member's sentence on a lead is for the command line. @type {(question: Question, lack: Question['lacks'][0]) => string} */
+export function lackSentence(question, { what, needs, detail }) {
+  if (what !== 'lead') return sentence(detail);
+  const lead = hasLeader(question) && leadOf(question) > 0 ? `The lead is ${leadOdds(leadOf(question))}` : 'No answer leads yet';
+  return `${lead}, and a verdict takes ${figure(Math.round(100 * needs) / 100)} to 1.`;
+}
+
+/** @type {(question: Question, ways?: import('./dom.js').Children) => import('./dom.js').Child} */
+export function whatIsMissing(question, ways = []) {
+  const { lacks, status } = question;
   if (status === 'undecided') return html('p', { class: 'notice' }, 'This question closed before there was enough evidence for a verdict.');
   return lacks.length > 0 && html('div', { class: 'notice open', id: 'lacks' }, html('strong', {}, 'Still needed for a verdict'),
-    html('ul', {}, lacks.map(({ detail }) => html('li', {}, sentence(detail)))));
+    html('ul', {}, [...lacks.map((lack) => lackSentence(question, lack)), ...ways].map((line) => line && html('li', {}, line))));
 }
 
 /** @param {Question} question */

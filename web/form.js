@@ -41,22 +41,45 @@ function showApplicable(element) {
     if (set.dataset.if) set.hidden = set.disabled = !set.dataset.is.split('|').includes(valuesOf(element)[set.dataset.if] ?? '');
 }
 
-/** `submit` returns a message on success, which clears the form. If it throws, the input is kept.
- *  @type {(label: string, submit: (values: Values) => Promise<Child | void>, ...fields: Children) => HTMLFormElement} */
+/** A message for what was saved on this member, which changes when the group accepts it.
+ *  @typedef {{isDone: () => boolean, waiting: Child, done: Child}} Pending */
+
+/** Whether somebody has typed or chosen something that was not sent. @param {HTMLFormElement} element */
+export const hasDraft = (element) => [...element.querySelectorAll('input, textarea')].some((/** @type {any} */ control) =>
+  (['radio', 'checkbox'].includes(control.type) ? control.checked !== control.defaultChecked : control.value !== control.defaultValue));
+
+/** @type {(outcome: HTMLElement, pending: Pending, signal: AbortSignal) => void} */
+function followPending(outcome, { isDone, waiting, done }, signal) {
+  const draw = () => {
+    if (signal.aborted) return;
+    render(outcome, isDone() ? done && html('p', { class: 'notice good' }, done) : html('p', { class: 'notice warn' }, waiting));
+    if (!isDone() && outcome.isConnected) addEventListener('credimus:drawn', draw, { once: true });
+  };
+  draw();
+}
+
+/** `submit` returns a message on success, which clears the form. If it throws, or typing has gone on meanwhile, the input is kept.
+ *  @type {(label: string, submit: (values: Values) => Promise<Child | Pending | void>, ...fields: Children) => HTMLFormElement} */
 export function form(label, submit, ...fields) {
   const outcome = html('div', { role: 'status' });
-  const element = html('form', { class: 'stack', method: 'post', onchange: () => showApplicable(element) },
-    fields, outcome, html('p', {}, html('button', { class: 'primary' }, label)));
+  // A success is about what was sent, and would mislead beside a new draft.
+  const element = html('form', { class: 'stack', method: 'post', onchange: () => showApplicable(element), oninput: () => outcome.querySelector('.good')?.remove() },
+    fields, outcome, html('p', { class: 'submit' }, html('button', { class: 'primary' }, label)));
   let isBusy = false;
+  let sending = new AbortController();
   element.onsubmit = async (event) => {
     event.preventDefault();
     if (isBusy) return;
     isBusy = true;
+    sending.abort();
+    sending = new AbortController();
     render(outcome, html('p', { class: 'notice' }, 'Sending…'));
     try {
-      const message = await submit(valuesOf(element));
-      render(outcome, message ? html('p', { class: 'notice good' }, message) : null);
-      element.reset();
+      const values = valuesOf(element);
+      const message = await submit(values);
+      if (message instanceof Object && 'isDone' in message) followPending(outcome, message, sending.signal);
+      else render(outcome, message ? html('p', { class: 'notice good' }, message) : null);
+      if (JSON.stringify(values) === JSON.stringify(valuesOf(element))) element.reset();
       showApplicable(element);
     } catch (error) {
       render(outcome, html('p', { class: 'notice bad' }, sentence(error.message)));

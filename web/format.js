@@ -5,6 +5,13 @@ const rough = new Intl.NumberFormat('en', { maximumSignificantDigits: 2 });
 const clock = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
 const calendar = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 const DATE_MS_MAX = 8.64e15;
+const ROUNDED_NATS = 1e-8; // Logarithms arrive with nine decimals.
+
+/** @param {number} ratio */
+function roundedDown(ratio) {
+  const step = ratio < 10 ? 0.1 : ratio < 1000 ? 1 : 10 ** (Math.floor(Math.log10(ratio)) - 1);
+  return Math.floor(ratio / step) * step;
+}
 
 /** @param {number} count */
 export const figure = (count) => grouped.format(count);
@@ -29,6 +36,13 @@ export function odds(nats) {
   const ratio = Math.exp(nats);
   if (ratio < 1.05) return 'a hair';
   return ratio > 1e6 ? 'over a million to 1' : `${rough.format(ratio)} to 1`;
+}
+
+/** Rounds down, so that a lead never reads as if it were enough. @param {number} nats at least 0 */
+export function leadOdds(nats) {
+  const ratio = Math.exp(nats + ROUNDED_NATS);
+  if (ratio < 1.1) return 'a hair';
+  return ratio > 1e6 ? odds(nats) : `${(ratio < 1000 ? grouped : rough).format(roundedDown(ratio))} to 1`;
 }
 
 /** Leaves out today's date. A member may claim any time, even one that no calendar has. @param {number} ms */

@@ -28,19 +28,34 @@ function failureNotice({ failure, answeredMs }, isLoaded) {
     hint('This member requires an access token. Ask whoever runs it for one.'), button('Enter a token', openSignIn, { class: 'primary' }));
 }
 
+/** Those that the reader has opened or folded. On a phone they begin folded, or they would fill the screen. @type {Map<string, boolean>} */
+const unfolded = new Map();
+
+/** @type {(id: string, tone: string, title: string, ...children: Children) => HTMLElement} */
+const warning = (id, tone, title, ...children) => html('details', {
+  id, class: `notice ${tone}`, open: unfolded.get(id) ?? matchMedia('(width > 42rem)').matches,
+}, html('summary', { onclick: () => void unfolded.set(id, !byId(id).open) }, title), children);
+
+function thresholdNotice(link) {
+  const { threshold, base_threshold: base, unreachable } = group.status;
+  return threshold !== base && warning('threshold', 'warn', unreachable.length > 0 ? 'The network is partitioned.' : 'The signing threshold is still raised.',
+    html('p', {}, unreachable.length === 0 && 'This member reaches all others, but some have lately missed one. ',
+      `New verdicts stay provisional until ${threshold} of the members have signed, instead of the usual ${base}.`, link));
+}
+
 /** As `credimus status` begins. @param {Child} link */
 function healthNotice(link) {
   const { verdict, summary, troubles } = group.health;
   const tone = { ok: 'good', warning: 'warn', critical: 'bad' }[verdict];
   if (troubles.length === 0) return html('p', { id: 'health', class: `lamp ${tone}` }, summary);
   const worstFirst = ['critical', 'warning', 'ok'].flatMap((level) => troubles.filter((trouble) => trouble.level === level));
-  return html('div', { id: 'health', class: `notice ${tone}` }, html('strong', {}, summary), group.status.unreachable.length > 0 && link,
-    html('ul', {}, worstFirst.slice(0, TROUBLES_SHOWN).map(({ detail, next }) => html('li', {}, theirs(detail), '. ', next))));
+  return warning('health', tone, summary, html('ul', {}, worstFirst.slice(0, TROUBLES_SHOWN).map(({ detail, next }) =>
+    html('li', {}, theirs(detail), '. ', next && hint('For its operator: ', next)))), group.status.unreachable.length > 0 && html('p', {}, link));
 }
 
 /** @param {string} tab */
 function groupNotices(tab) {
-  const { threshold, base_threshold: base, chain, awaiting_vote: awaited } = group.status;
+  const { chain, awaiting_vote: awaited } = group.status;
   const link = () => tab !== '#/members' && [' ', html('a', { href: '#/members' }, 'See members')];
   return [
     trust.isPinned && trust.genesis.chain !== chain && notice('bad',
@@ -48,9 +63,7 @@ function groupNotices(tab) {
       button('Trust settings', openPinning, { class: 'link' })),
     trust.fork && notice('bad', html('strong', {}, 'Keys of this group have signed two histories. '),
       button('Download the proof', () => download('history.fork', trust.fork), { class: 'link' })),
-    threshold !== base && notice('warn', html('strong', {}, 'The network is partitioned. '),
-      `New verdicts stay provisional until ${threshold} of the members have signed, instead of the usual ${base}.`, link()),
-    healthNotice(link()),
+    group.isCurrent && [thresholdNotice(link()), healthNotice(link())],
     awaited.length > 0 && !byId('awaited') && notice('open', html('strong', {}, plural(awaited.length, 'proposal waits', 'proposals wait')),
       ' for this member’s vote. ', html('a', { href: '#/' }, 'See what is proposed')),
   ];
@@ -60,7 +73,7 @@ function groupNotices(tab) {
 export function drawFrame(connection, tab, isLoaded) {
   const { status } = group;
   const [tone, label] = lampOf(connection);
-  const away = status?.unreachable.length;
+  const away = group.isCurrent && status?.unreachable.length;
   for (const link of byId('tabs').children) link.setAttribute('aria-current', link.hash === tab ? 'page' : 'false');
   render(byId('away'), away > 0 && `${away} down`);
   render(byId('live'), html('span', { class: `lamp ${tone}` }, label));

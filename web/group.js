@@ -1,5 +1,5 @@
 // What every view knows about the group, and the log of what changed while the page was open.
-import { readAll, readJson } from './net.js';
+import { post, readAll, readJson } from './net.js';
 import { readHealth, readMembers, readStatus } from './model.js';
 import { knowsRoster, loadTrust, trust } from './trust.js';
 
@@ -8,8 +8,9 @@ import { knowsRoster, loadTrust, trust } from './trust.js';
 const CHANGES_MAX = 50;
 const VERDICTS_MAX = 1000;
 
-/** @type {{status: Status, health: ReturnType<typeof readHealth>, members: Member[], quorum: number, changes: {ms: number, about: string, says: string}[]}} */
-export const group = { status: null, health: null, members: [], quorum: 0, changes: [] };
+/** `isCurrent` is false while the member does not answer. `writes` counts those of this page.
+ *  @type {{isCurrent: boolean, writes: number, status: Status, health: ReturnType<typeof readHealth>, members: Member[], quorum: number, changes: {ms: number, about: string, says: string}[]}} */
+export const group = { isCurrent: false, writes: 0, status: null, health: null, members: [], quorum: 0, changes: [] };
 
 /** What outlives a view: how the list was left, and a certificate file to check. @type {{list: string, received: File | null}} */
 export const memory = { list: '#/questions', received: null };
@@ -65,3 +66,15 @@ export async function loadGroup() {
   if (group.status) logGroupChanges(status, members);
   Object.assign(group, { status, health, members, quorum });
 }
+
+export const hasQuorum = () => group.members.length - group.status.unreachable.length >= group.quorum;
+
+/** Waits for the group to accept it, unless too few members are connected for that. @type {(path: string, body: object) => Promise<any>} */
+export const write = (path, body) => post(path, body, hasQuorum() ? 'committed' : 'local').finally(() => {
+  group.writes++;
+  want('refresh');
+});
+
+/** Whether the group has accepted a write by now. @param {{ack: string, seq: number}} written */
+export const isAccepted = ({ ack, seq }) => ack === 'committed' || ack === 'final'
+  || group.status?.lanes.some((lane) => lane.member === group.status.member && lane.committed_seq >= seq);

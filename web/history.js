@@ -2,7 +2,7 @@
 import { amount, toneOf } from './belief.js';
 import { chart } from './chart.js';
 import { card, folded, hint, html, svg, table, theirs } from './dom.js';
-import { odds, probability, timeOf } from './format.js';
+import { leadOdds, odds, probability, timeOf } from './format.js';
 
 /** @import { Point, Question } from './model.js' */
 /** @typedef {object} Plot
@@ -33,7 +33,7 @@ function leadPlot({ hypotheses, top, terms: { decide_at: wanted } }, points) {
   const leads = points.map(({ posterior }) => Math.max(0, Math.log(posterior[top] / (1 - posterior[top])) || 0));
   return {
     ticks: [odds(2 * wanted), odds(wanted), 'none'], marks: [0.5], meaning: `The lead that decides: ${odds(wanted)}`,
-    lines: [{ name: ['Lead of ', theirs(hypotheses[top])], levels: leads.map((lead) => Math.min(1, lead / (2 * wanted))), labels: leads.map((lead) => (lead ? odds(lead) : 'none')) }],
+    lines: [{ name: ['Lead of ', theirs(hypotheses[top])], levels: leads.map((lead) => Math.min(1, lead / (2 * wanted))), labels: leads.map((lead) => (lead ? leadOdds(lead) : 'none')) }],
   };
 }
 

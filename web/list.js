@@ -1,11 +1,11 @@
 // The list of questions. The member searches, filters and sorts, so the page holds one screenful however many there are.
-import { amount, answerOf, calibratedLabel, hasLeader, leaderTone, leadOf, statusChip, witnessCount } from './belief.js';
+import { amount, answerOf, calibratedLabel, hasLeader, lackSentence, leaderTone, leadOf, statusChip, witnessCount } from './belief.js';
 import { exact, reached } from './case.js';
 import { badge } from './certificate.js';
 import { bar, button, hint, html, render, theirs } from './dom.js';
 import { REASON_TEXTS } from './earned.js';
 import { choice, select } from './form.js';
-import { figure, odds, plural, probability, sentence } from './format.js';
+import { figure, leadOdds, plural, probability } from './format.js';
 import { group, logVerdict, memory, want } from './group.js';
 import { readQuestions, readTopics } from './model.js';
 import { readJson } from './net.js';
@@ -57,16 +57,19 @@ const lastPageOf = ({ matched }) => Math.max(1, Math.ceil(matched / PAGE_ROWS));
 function certaintyOf(question) {
   const { number, posterior, top, list, jury, promise } = question;
   if (jury) return !question.isOpen && reached(jury.odds);
-  if (promise) return hasLeader(question) && leadOf(question) > 0 && odds(leadOf(question));
+  if (promise) return hasLeader(question) && leadOf(question) > 0 && leadOdds(leadOf(question));
   if (list) return [bar(Math.min(1, list.witnesses / list.witnesses_wanted), leaderTone(question)), plural(list.witnesses, 'member')];
   if (number?.value) return html('span', { class: 'soft' }, '± ', amount(question, number.tolerance));
   return hasLeader(question) && [bar(posterior[top], leaderTone(question)), probability(posterior[top])];
 }
 
+/** Only the older modes have one. @param {Question} question */
+const hasMargin = ({ flip_margin: margin, list, promise }) => margin > 0 && !list && !promise;
+
 /** @param {Question} question */
 function listRow(question) {
   const { question: id, title, subject, lacks, list, status, promise, flip_margin: margin, in_vain: inVain } = question;
-  const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && (list ? `Reported by members: ${witnessCount(list)}.` : sentence(lacks[0].detail)),
+  const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && (list ? `Reported by members: ${witnessCount(list)}.` : lackSentence(question, lacks[0])),
     promise && status === 'decided' && promiseSentence(question), question.reason && `No verdict: ${REASON_TEXTS[question.reason]}.`,
     calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
   return html('li', { class: 'row' },
@@ -74,7 +77,7 @@ function listRow(question) {
       hint(notes.map((note, i) => [i > 0 && ' · ', note]))),
     html('span', { class: 'answer' }, answerOf(question)),
     html('span', { class: 'meter' }, certaintyOf(question)),
-    html('span', { class: 'liars' }, margin > 0 && !list && !promise && [`${margin} of ${group.members.length}`, html('span', { class: 'narrow-only' }, ' would have to lie')]),
+    html('span', { class: 'liars' }, hasMargin(question) && [`${margin} of ${group.members.length}`, html('span', { class: 'narrow-only' }, ' would have to lie')]),
     html('span', { class: 'state' }, statusChip(question), status !== 'open' && badge(question)));
 }
 
@@ -86,7 +89,8 @@ function listRows({ questions, total }) {
   }
   if (questions.length === 0)
     return html('div', { class: 'empty' }, html('h2', {}, 'No questions match'), html('a', { href: '#/questions' }, 'Clear search and filters'));
-  return [html('div', { class: 'row heads', 'aria-hidden': 'true' }, Object.entries(COLUMNS).map(([head, title]) => html('span', { title }, head))),
+  return [html('div', { class: 'row heads', 'aria-hidden': 'true' }, Object.entries(COLUMNS).map(([head, title]) =>
+    html('span', { title }, (head !== 'Liars to flip' || questions.some(hasMargin)) && head))),
     html('ul', { id: 'questions', 'aria-label': 'Questions' }, questions.map(listRow))];
 }
 
@@ -162,6 +166,7 @@ export function listView(search) {
       render(filters, statusFilters(shown.listing, query, change));
       render(answer, answerOptions(answers, query));
       answer.value = query.outcome;
+      rows.classList.toggle('without-margins', !shown.listing.questions.some(hasMargin));
       render(rows, listRows(shown.listing));
       render(pager, listPager(shown.listing, shown.query, change));
     },

@@ -1,7 +1,7 @@
 // The members: who is connected, how much each one counts, and proofs of misbehaviour.
 import { bar, button, card, download, facts, hint, html, render, table, theirList, theirs } from './dom.js';
 import { batchNumber, figure, plural } from './format.js';
-import { group, isUnreachable, nameOf } from './group.js';
+import { group, hasQuorum, isUnreachable, nameOf } from './group.js';
 import { jurorsCard, jurorWarnings, loadJuries } from './jurors.js';
 import * as is from './model.js';
 import { readAll } from './net.js';
@@ -33,6 +33,7 @@ const explain = (texts, name) => (Object.hasOwn(texts, name) ? texts[name] : nam
 /** @param {Member} who */
 function connectionOf({ member }) {
   const lamp = (tone, label) => html('span', { class: `lamp ${tone}` }, label);
+  if (!group.isCurrent) return lamp('', 'Not known');
   if (member === group.status.member) return lamp('good', 'This member');
   const { heard_ms_ago: ms = null, trouble = null } = group.status.peers.find((peer) => peer.member === member) ?? {};
   if (isUnreachable(group.status, member) || ms === null) return [lamp('bad', 'Unreachable'), hint(explain(TROUBLES, trouble))];
@@ -63,16 +64,16 @@ function dissentRow(who) {
   const counts = askers.slice(0, ASKERS_SHOWN).map((asker) =>
     html('div', {}, `${opposed[asker.member]} of `, theirs(nameOf(asker)), `’s last ${asker.dissent?.window.questions}`));
   return [[theirs(nameOf(who)), here.alarmed && [' ', html('span', { class: 'chip warn' }, alarmed ? 'Keeps opposing' : 'Keeps opposing here')]],
-    meter(weight, 'decided'), figure(strikes), meter(here.weight, 'decided'),
+    meter(here.weight, 'decided'), meter(weight, 'decided'), figure(strikes),
     askers.length === 0 ? 'None' : [counts, askers.length > ASKERS_SHOWN && hint(`And at ${plural(askers.length - ASKERS_SHOWN, 'more asker')}`)]];
 }
 
 const hasDissent = () => group.members.length > 0 && group.members.every((who) => who.dissent);
 
 const dissentCard = () => hasDissent() && card('dissent', 'Weights on default questions',
-  table(['Member', 'Weight', 'Strikes', 'Weight here', 'Opposed verdicts'], group.members.map(dissentRow)),
-  hint('Strikes are the opposed verdicts that a third of the members count as askers. Above 6 they cost weight, and at 12 all of it. ',
-    'On this member’s own questions without a subject, its own count is enough: that is the weight here. It does not hold on questions without an owner.'),
+  table(['Member', `On ${nameOf(group.status)}’s own questions`, 'On shared questions', 'Strikes', 'Opposed verdicts'], group.members.map(dissentRow)),
+  hint('A member that opposes more than 6 of an asker’s last verdicts loses weight on that asker’s own questions, and at 12 all of it. ',
+    'Shared questions have a subject or no owner. There only strikes count, which are the opposed verdicts that a third of the members have seen as askers.'),
   group.members.some((who) => who.dissent.here.alarmed)
     && hint('Opposing verdicts is no proof of lying. Have the member’s model mended, and it regains its weight as the askers go on. Otherwise, remove it.'));
 
@@ -93,16 +94,17 @@ const influenceCards = () => (group.members[0]?.lists ?? []).map(({ topic }) => 
 
 function membersSummary() {
   const { status, members, quorum } = group;
+  if (!group.isCurrent) return 'This member is not responding, so the figures below may be out of date.';
   if (status.unreachable.length === 0) return `All ${members.length} members are connected.`;
   return [theirs(nameOf(status)), ' cannot reach ', theirList(status.unreachable.map(nameOf)), '. ',
-    members.length - status.unreachable.length >= quorum ? 'Enough members are connected to keep deciding.' : `Nothing can be decided until ${quorum} members are connected.`,
+    hasQuorum() ? 'Enough members are connected to keep deciding.' : `Nothing can be decided until ${quorum} members are connected.`,
     status.apart > 0 && ` ${plural(status.apart, 'member reports', 'members report')} a partition.`];
 }
 
 function membersFigures() {
   const { unreachable, threshold, base_threshold: base, provisional, room, height, final_height: certified } = group.status;
   return facts({
-    Connected: `${group.members.length - unreachable.length} of ${group.members.length}`,
+    Connected: group.isCurrent ? `${group.members.length - unreachable.length} of ${group.members.length}` : 'Not known',
     'Needed to decide': `${group.quorum}`,
     'Signing threshold': threshold === base ? threshold : html('span', { class: 'warn' }, `${threshold}, up from ${base}`),
     'Provisional verdicts': figure(provisional),
@@ -138,10 +140,10 @@ export function membersView() {
     draw: () => render(element,
       html('div', { class: 'intro' }, html('h1', {}, 'Members'), html('p', { class: 'soft' }, membersSummary())),
       html('div', { class: 'card figures' }, membersFigures()),
-      html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Room taken', 'Batches'], group.members.map(memberRow)),
+      dissentCard(),
+      card('members', 'Connections and standing', table(['Member', 'Connection', hasDissent() ? 'Weight elsewhere' : 'Weight', 'Reputation', 'Suspicion', 'Room taken', 'Batches'], group.members.map(memberRow)),
         hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.',
           hasDissent() && ' These weights hold in panels, pools, plain juries and series. Default questions have their own.', ' A topic of questions learns its own reputations, which its page shows.')),
-      dissentCard(),
       [...juries.values()].map((jury) => jurorsCard(jury, jurorWarnings(jury))), influenceCards(),
       card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0
         ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : noProofsHint())),

@@ -88,7 +88,7 @@ const belief = object({
   readings: maybe(perMember({ value: decimal })), round: maybe(object({ step: text, until_us: maybe(count), awaited: perMember({}) })),
   hypotheses: listOf(text, HYPOTHESES_MAX), posterior, log_odds_quanta: logs, flip_margin: count,
   intervals: object({ live: interval, safe: interval }), contributors: count, items: count, height: count, threshold: text,
-  lacks: listOf(object({ detail: text }), NOTES_MAX),
+  lacks: listOf(object({ what: text, has: number, needs: number, enough_if_independent: isTrue, detail: text }), NOTES_MAX),
   notes: listOf(object({ kind: text, observation: maybe(text), text }), NOTES_MAX), in_vain: count,
 });
 
@@ -189,7 +189,7 @@ export const readMembers = object({
 export const readRole = object({ role: maybe(oneOf('list', 'own', 'report,list', 'report,own', 'read', 'write', 'admin')) });
 
 export const readWritten = object({
-  ack: text, duplicate: isTrue, warning: maybe(text), refusals: maybe(listOf(object({ detail: text }))),
+  ack: text, seq: count, duplicate: isTrue, warning: maybe(text), refusals: maybe(listOf(object({ detail: text }))),
 });
 
 /** @typedef {ReturnType<typeof readQuestion>} Question */

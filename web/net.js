@@ -6,12 +6,13 @@ const RETRY_MS_MAX = 15000;
 const CACHED_MAX = 64;
 const TOKEN_KEY = 'credimus.token';
 
-/** A request that failed. `code` is the HTTP status, or 0 if there was no answer. */
+/** A request that failed. `code` is the HTTP status, or 0 if there was no answer. `problem` is the member's name for it. */
 export class Failure extends Error {
-  /** @param {number} code @param {string} detail */
-  constructor(code, detail) {
+  /** @param {number} code @param {string} detail @param {unknown} [problem] */
+  constructor(code, detail, problem) {
     super(detail);
     this.code = code;
+    this.problem = problem;
   }
 }
 
@@ -41,8 +42,8 @@ async function request(path, headers, options) {
     throw new Failure(0, 'this member is not responding');
   });
   if (response.ok || response.status === 304) return response;
-  const detail = (await response.json().catch(() => null))?.detail;
-  throw new Failure(response.status, typeof detail === 'string' ? detail : `the server answered with HTTP ${response.status}`);
+  const { detail, error } = await response.json().catch(() => null) ?? {};
+  throw new Failure(response.status, typeof detail === 'string' ? detail : `the server answered with HTTP ${response.status}`, error);
 }
 
 /** @param {Response} response */
@@ -86,8 +87,8 @@ export const readAbout = async (path, body) => jsonOf(await request(path, { 'Con
 /** Asks what a token may do, without keeping it. @param {string} text */
 export const tryToken = async (text) => jsonOf(await request('/v1/token', { Authorization: `Bearer ${text}` }));
 
-/** Writes, and waits for the group to accept it. @type {(path: string, body: object) => Promise<any>} */
-export const post = async (path, body) => jsonOf(await request(`${path}?ack=committed`,
+/** @type {(path: string, body: object, ack: string) => Promise<any>} */
+export const post = async (path, body, ack) => jsonOf(await request(`${path}?ack=${ack}`,
   { 'Content-Type': 'application/json' }, { method: 'POST', body: JSON.stringify(body) }));
 
 /** @type {(signal: AbortSignal, onOpen: () => void, onNews: () => void) => Promise<void>} */

@@ -1,8 +1,8 @@
 // An answer is worth little without its chance of being wrong. This says what a question promises, and draws the totals that the
 // promise rests on. Invariant: all but the members' favourites is worked out from fields that the certificate has, and none is the
 // member's wording.
-import { folded, hint, html, svg, theirs } from './dom.js';
-import { plural, probability } from './format.js';
+import { folded, hint, html, svg, theirList, theirs } from './dom.js';
+import { figure, plural, probability } from './format.js';
 import { boundSentence, liarsAmong } from './terms.js';
 import { posteriorOf } from './verify.js';
 
@@ -10,6 +10,7 @@ import { posteriorOf } from './verify.js';
 /** @typedef {{member?: number, name?: string, total_quanta: number, isKept: boolean}} Ranked a silent member has no place */
 
 const NAMED_MAX = 25;
+const ODDS_SHOWN_MAX = 1e12;
 const signed = new Intl.NumberFormat('en', { signDisplay: 'exceptZero', minimumFractionDigits: 1, maximumFractionDigits: 1 });
 
 /** @param {any} belief of the verifier @returns {Promising} */
@@ -88,6 +89,23 @@ export function totalsChart(question, nameOf, logliks) {
     members > NAMED_MAX ? [rows(isEdge), folded(`Show all ${plural(members, 'member')}`, rows(() => true))] : rows(() => true),
     hint(keptSentence(question), ` Less the rule’s deductions, that is a lead of ${signed.format(lead / 1e9)}; a verdict takes ${
       signed.format(question.terms.decide_at)}.`, ranked.some(({ isKept }) => !isKept) && ' Being left out is no accusation.')];
+}
+
+/** What would close the gap to a verdict. The rule's deductions are the difference between the kept totals and the lead.
+ *  @type {(question: import('./model.js').Question, silent: string[], weightless: string[]) => import('./dom.js').Children} */
+export function waysToVerdict(question, silent, weightless) {
+  const { mode, promise: { members, leader, lead_quanta: lead }, terms, lacks } = question;
+  const lack = lacks.find(({ what }) => what === 'lead');
+  const kept = rankedTotals(question).filter(({ isKept }) => isKept).reduce((sum, one) => sum + one.total_quanta, 0);
+  const needed = Math.exp(terms.decide_at + (kept - lead) / 1e9);
+  const strength = [`${figure(Math.ceil(needed - 1e-6))} to 1 for `, html('q', {}, theirs(leader)), ', since the rule allows for liars.'];
+  const who = members === 1 ? 'the reports' : mode === 'independent' ? 'the kept totals together' : `the reports of ${Math.floor(members / 2) + 1} members each`;
+  return [
+    lack && needed < ODDS_SHOWN_MAX && [`For that, ${who} must reach `, strength],
+    weightless.length > 0 && [theirList(weightless), weightless.length === 1 ? ' has' : ' have', ' no weight on this question.'],
+    silent.length > 0 && question.contributors > 0 && ['Ask for a report from ', theirList(silent), '.'],
+    lack?.enough_if_independent && silent.length === 0
+      && 'If no two members share evidence, ask again with “The members’ evidence is independent”. These reports would then be enough.'];
 }
 
 /** @param {{capped: number}} question */

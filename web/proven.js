@@ -18,16 +18,24 @@ const REACHES = [null, 'and-below', 'only-below']; // as the API calls them
 /** @param {bigint} quanta */
 const natsOf = (quanta) => Number(`${quanta}e-9`);
 
-/** @param {{said: bigint | bigint[]}} report @returns {Record<string, Child>} */
-function valuesOf({ said }) {
+/** The proof has the numbers in the order of the question's answers, but not their names.
+ *  @param {{said: bigint | bigint[]}} report @param {string[]} names @returns {Record<string, Child>} */
+function valuesOf({ said }, names) {
   if (!Array.isArray(said)) return { Value: `${said}, which is a ballot, or a number without its decimal point` };
-  return { [said.length === 1 ? 'Log-likelihood ratio' : 'Log-likelihoods']: `${said.map(natsOf).join(', ')} nats` };
+  const hasNames = names.length === Math.max(2, said.length);
+  const answer = (i) => (hasNames ? html('q', {}, theirs(names[i])) : `answer ${i + 1}`);
+  const source = hint(hasNames ? 'The names are this member’s word, and not in the proof.' : 'The answers’ names are not in the proof, and this member does not know them.');
+  if (said.length === 1) return { 'Log-likelihood ratio': [`${natsOf(said[0])} nats for `, answer(0), ' against ', answer(1), source] };
+  return { 'Log-likelihoods': [said.map((quanta, i) => [i > 0 && ', ', `${natsOf(quanta)} nats if `, answer(i)]), source] };
 }
 
-/** @param {any} report @returns {Record<string, Child>} */
-export const provenFacts = (report) => ({
+/** @type {(question: string, report: any) => string} */
+const fileNameOf = (question, { name, seq, itemIndex }) => `report-${question.slice(0, 8)}-${name.replace(/[^\w-]/g, '_')}-${seq}-${itemIndex}.cert`;
+
+/** @param {any} report @param {string[]} names of its question's answers @returns {Record<string, Child>} */
+export const provenFacts = (report, names) => ({
   Proves: 'One member’s report, which is no verdict', Author: theirs(report.name), Question: html('code', {}, report.question),
-  Observation: theirs(report.observation), Topic: report.about?.topic, Subject: report.about && theirs(report.about.subject), ...valuesOf(report),
+  Observation: theirs(report.observation), Topic: report.about?.topic, Subject: report.about && theirs(report.about.subject), ...valuesOf(report, names),
   Reach: report.marks && ['The subject itself', 'With the names below', 'Only the names below'][Number(report.marks.reach)],
   Until: report.marks?.untilUs > 0n ? timeOf(Number(report.marks.untilUs) / 1000) : null,
   'Hash of its content': report.content && html('code', {}, toHex(report.content)),
@@ -75,6 +83,6 @@ export class Proofs {
     if (state === 'none') return hint(says && `${says} `, button('Check its proof', () => this.#check(key, question, shown, content), { class: 'link' }));
     if (!result) return html('p', { class: state === 'bad' ? 'notice bad' : 'hint', role: state === 'bad' ? 'alert' : null }, says);
     return hint(`✓ Signed by `, theirs(result.report.name), `. ${says} `, !Array.isArray(result.report.said) && `The signed value is ${result.report.said}. `,
-      button('Download the proof', () => download('report.cert', bytes), { class: 'link' }));
+      button('Download the proof', () => download(fileNameOf(question, result.report), bytes), { class: 'link' }));
   }
 }

@@ -2,12 +2,12 @@
 import { answerOf, backToList, basisOf, calibratedLabel, hasLeader, leadOf, roundWait, statusChip, uncounted, whatIsMissing, witnessesOf } from './belief.js';
 import { certificateCard, forgeryWarning } from './certificate.js';
 import { card, facts, folded, hint, html, render, theirs } from './dom.js';
-import { figure, odds } from './format.js';
+import { figure, leadOdds } from './format.js';
 import { logVerdict, nameOf } from './group.js';
 import { historyCard } from './history.js';
 import { readHistory, readQuestion } from './model.js';
 import { readJson } from './net.js';
-import { cappedNote, doubtsOf, promiseNotes, promiseSentence, totalsChart } from './promise.js';
+import { cappedNote, doubtsOf, promiseNotes, promiseSentence, totalsChart, waysToVerdict } from './promise.js';
 import { Reports } from './reports.js';
 import { flipMargin, numberScale, posteriorBars } from './scales.js';
 import { tellCard } from './tell.js';
@@ -34,7 +34,8 @@ const questionNotFound = () => html('div', { class: 'empty' }, html('h1', {}, 'Q
   hint('The link may belong to another group, or to a subject that nobody reports on any more. A question that was just asked appears here once the group accepts it.'));
 
 /** @type {(question: Question, reports: Reports) => import('./dom.js').Child} */
-const oddsOf = (question, reports) => (question.promise ? [promiseNotes(question), whatIsMissing(question)] : [
+const oddsOf = (question, reports) => (question.promise ? [promiseNotes(question),
+  whatIsMissing(question, waysToVerdict(question, reports.silent(question).map(nameOf), reports.weightless(question).map(nameOf)))] : [
   question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
   question.topic && question.mode === 'panel' && html('p', { class: 'notice' }, NO_BOUND),
   cappedNote(question), accuracyNote(question), !(question.list && question.disputed) && supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
@@ -47,7 +48,7 @@ const totalsCard = (question, reports) => question.promise?.totals.length > 0
 /** @type {(question: Question, reports: Reports) => HTMLElement} */
 const answerCard = (question, reports) => card('belief', 'The group’s answer',
   html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
-    !question.list && hasLeader(question) && leadOf(question) > 0 && html('small', {}, `by ${odds(leadOf(question))}${question.promise ? ', allowing for liars' : ''}`)),
+    !question.list && hasLeader(question) && leadOf(question) > 0 && html('small', {}, `by ${leadOdds(leadOf(question))}${question.promise ? ', allowing for liars' : ''}`)),
   question.list ? [witnessesOf(question.list), folded('Odds', oddsOf(question, reports))] : oddsOf(question, reports),
   uncounted(question), basisOf(question));
 

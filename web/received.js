@@ -1,4 +1,5 @@
 // Checks a certificate that somebody has received, and says what it proves. The file never leaves the browser.
+// Only a report's question is looked up at the member, for the names of its answers.
 import { boundNote, exact, oddsNote } from './case.js';
 import { checkCard } from './certificate.js';
 import { certifiedEntries, liarsClause, listCheck } from './certified.js';
@@ -10,6 +11,8 @@ import { REASON_TEXTS, certifiedRecord } from './earned.js';
 import { certifiedCheck } from './findings.js';
 import { ageOf, figure, plural, sentence, timeOf } from './format.js';
 import { memory, want } from './group.js';
+import { readQuestion } from './model.js';
+import { readJson } from './net.js';
 import { cappedNote, doubtsOf, promiseNotes, promisingOf, totalsChart } from './promise.js';
 import { PROVEN_LIMIT, provenFacts } from './proven.js';
 import { outcomeOf, readAndCheck, signedCheck, trust } from './trust.js';
@@ -49,8 +52,8 @@ const wordsOf = (belief) => ({
 });
 
 /** @param {any} result @returns {Record<string, Child>} */
-function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance, check, report }) {
-  if (report) return provenFacts(report);
+function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance, check, report, answerNames }) {
+  if (report) return provenFacts(report, answerNames);
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
   if (claim === 'list') return { Proves: 'A complete list', ...about };
   if (claim === 'table') return { Proves: belief.isTracked ? 'A table of a topic’s questions' : 'A table of a jury’s cases', Topic: belief.topic };
@@ -116,12 +119,14 @@ export function receivedView() {
     const own = { file: memory.received, generation: trust.generation, finding: { state: 'wait', says: 'Checking the certificate…' } };
     last = own;
     own.finding = await examine(own.file).catch((error) => ({ state: 'none', says: sentence(error.message) }));
+    const { result } = own.finding;
+    if (result?.report) result.answerNames = await readJson(`/v1/questions/${result.report.question}`).then((json) => readQuestion(json).hypotheses).catch(() => []);
     want('redraw');
   }
   return {
     element: html('div', { class: 'stack slim' }, html('h1', {}, 'Verify a certificate'),
       html('div', { class: 'empty drop' }, html('p', {}, 'Drop a certificate anywhere on this page.'), chooser,
-        button('Choose a file', () => chooser.click(), { class: 'primary' }), hint('It is checked in your browser, and sent nowhere.')), findings),
+        button('Choose a file', () => chooser.click(), { class: 'primary' }), hint('It is checked in your browser, and the file is sent nowhere.')), findings),
     title: () => 'Verify',
     draw() {
       if (!memory.received) return;

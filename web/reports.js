@@ -2,19 +2,20 @@
 import { amount, hypothesisOf } from './belief.js';
 import { button, card, download, folded, hint, html, table, theirList, theirs } from './dom.js';
 import { odds, plural, sentence, timeOf } from './format.js';
-import { group, nameOf, want } from './group.js';
+import { group, hasQuorum, isAccepted, nameOf, want, write } from './group.js';
 import { hasTotals, readEvidence, readWritten } from './model.js';
-import { post, readAll, readBytes } from './net.js';
+import { readAll, readBytes } from './net.js';
 import { Proofs } from './proven.js';
 import { mayWrite } from './session.js';
 
-/** @import { Evidence, Question, Report } from './model.js' */
+/** @import { Evidence, Member, Question, Report } from './model.js' */
 
 const ROWS_FIRST = 20;
 const CONTENT_BYTES_UNASKED = 1024;
 const PAGES_FIRST = 16;
 const PAGES_MAX = 256;
 const REST_MS = 1000; // Between two searches, so that a busy question does not keep the member searching.
+const ROUNDED_NATS = 1e-6;
 const WEAK_NATS = 1.38; // Just under 4 to 1; a plain listing is worth a little more.
 const REACHES = { 'and-below': ', with the names below', 'only-below': ', only the names below' };
 
@@ -47,8 +48,8 @@ function byObservation(reports) {
   return observations;
 }
 
-/** @type {(question: Question, evidence: Evidence) => (report: Report) => string | undefined} says why a report does not count */
-function reportCaveats({ notes, isOpen, mode, topic, standing, items, contributors }, { evidence, next }) {
+/** @type {(question: Question, evidence: Evidence, weightless: Member[]) => (report: Report) => string | undefined} says why a report does not count */
+function reportCaveats({ notes, isOpen, mode, topic, standing, items, contributors }, { evidence, next }, weightless) {
   const last = lastWords(evidence);
   const observations = byObservation(evidence);
   // Heads can be counted only in a complete list, and an old verdict may have had another quorum.
@@ -65,7 +66,7 @@ function reportCaveats({ notes, isOpen, mode, topic, standing, items, contributo
     'No longer counts': ({ held }) => held === false,
     'Waiting for others': (report) => noteOn(report) === 'waiting',
     'Too few reported': ({ observation }) => needsQuorum && observations.get(observation).length < group.quorum,
-    'No weight now': (report) => isOpen && group.members.some(({ member, weight }) => member === report.member && weight === 0),
+    [isOpen ? 'No weight now' : 'No weight']: (report) => weightless.some(({ member }) => member === report.member),
   };
   return (report) => Object.keys(caveats).find((label) => report.kind === 'tell' && caveats[label](report));
 }
@@ -115,13 +116,11 @@ const mayRetract = ({ isOpen, topic, mode }, { kind, member, observation }, cave
   && !(topic && mode !== 'pool')
   && kind === 'tell' && member === group.status.member && !['Pending', 'Withdrawn', 'Replaced', 'Not counted', 'Expired', 'No longer counts'].includes(caveat);
 
-/** @type {(question: Question, evidence: Evidence) => HTMLElement} */
-function reportsCoverage({ items }, { evidence, next }) {
+/** @type {(question: Question, evidence: Evidence, silent: Member[]) => HTMLElement} */
+function reportsCoverage({ items }, { evidence, next }, silent) {
   if (next) return hint('Only part of the log has been searched, so some reports may be missing.');
   if (evidence.length < items) return hint('This member no longer stores the older reports.');
   if (evidence.length === 0) return hint('No reports.');
-  const heard = new Set(evidence.map(({ member }) => member));
-  const silent = group.members.filter(({ member }) => !heard.has(member));
   return hint(silent.length > 0 && ['No report from ', theirList(silent.map(nameOf)), '.']);
 }
 
@@ -133,6 +132,8 @@ export class Reports {
   #isLoading = false;
   #problem = '';
   #refusal = '';
+  /** @type {ReturnType<typeof readWritten>} */
+  #retraction = null;
   #contents = new Contents();
   #proofs = new Proofs();
   #rows = ROWS_FIRST;
@@ -147,9 +148,10 @@ export class Reports {
     return this.#loaded?.evidence ?? [];
   }
 
-  /** Reads again only if something may have changed. @param {Question} question */
+  /** Reads again only if something may have changed. A pending report leaves the question as it is. @param {Question} question */
   async load(question) {
-    const key = JSON.stringify([question, this.#pages]);
+    const heard = group.status && !hasQuorum() && group.status.lanes.map(({ seq }) => seq);
+    const key = JSON.stringify([question, this.#pages, group.writes, heard]);
     this.#wantedFor = key;
     if (this.#isLoading || (key === this.#loadedFor && this.all.every(({ executed }) => executed))) return;
     this.#isLoading = true;
@@ -179,9 +181,30 @@ export class Reports {
   logliks({ items }) {
     const isWhole = !this.#loaded?.next && this.all.length >= items;
     const sums = new Map();
-    for (const { member, loglik } of this.#loaded?.counted ?? (isWhole ? lastWords(this.all).values() : []))
+    const told = [...isWhole ? lastWords(this.all).values() : []].map(({ member, loglik, llr }) => ({ member, loglik: loglik ?? (llr !== null && [llr, 0]) }));
+    for (const { member, loglik } of this.#loaded?.counted ?? told)
       if (loglik) sums.set(member, loglik.map((log, i) => log + (sums.get(member)?.[i] ?? 0)));
     return sums;
+  }
+
+  /** The members of whom there is no report, not even a pending one. @param {Question} question */
+  silent({ items }) {
+    if (!this.#loaded || this.#loaded.next || this.all.length < items) return [];
+    return group.members.filter(({ member }) => !this.all.some((report) => report.member === member));
+  }
+
+  /** The weight on a question with a promise depends on its asker. It shows in the signed totals, where a member's word for the leader is 0.
+   *  @param {Question} question */
+  weightless(question) {
+    const { promise, hypotheses, isOpen, items } = question;
+    if (!promise) return group.members.filter(({ weight }) => isOpen && weight === 0);
+    const isInStep = this.all.filter(({ executed }) => executed).length <= items || !isOpen;
+    const logliks = this.logliks(question);
+    return group.members.filter(({ member, proof }) => {
+      const [leader, rival] = [promise.leader, promise.rival].map((name) => logliks.get(member)?.[hypotheses.indexOf(name)]);
+      const total = promise.totals.find((one) => one.member === member);
+      return total ? isInStep && total.total_quanta === 0 && leader - rival > ROUNDED_NATS : isOpen && proof;
+    });
   }
 
   #showMore() {
@@ -194,8 +217,8 @@ export class Reports {
   async #retract({ question }, { observation }) {
     if (!confirm(`Retract this member’s report “${observation}”?`)) return;
     try {
-      const { ack, refusals } = readWritten(await post('/v1/retract', { question, observation }));
-      this.#refusal = refusals?.[0]?.detail ?? (['committed', 'final'].includes(ack) ? '' : 'the retraction is saved, but the group has not accepted it yet');
+      this.#retraction = readWritten(await write('/v1/retract', { question, observation }));
+      this.#refusal = this.#retraction.refusals?.[0]?.detail ?? '';
     } catch (error) {
       this.#refusal = error.message;
     }
@@ -204,7 +227,7 @@ export class Reports {
 
   /** @param {Question} question */
   #table(question) {
-    const caveatOf = reportCaveats(question, this.#loaded);
+    const caveatOf = reportCaveats(question, this.#loaded, this.weightless(question));
     const wanted = this.all.filter((report) => !this.hidesReplaced || caveatOf(report) !== 'Replaced');
     const newest = [...wanted].reverse().sort((a, b) => b.wall_us - a.wall_us).slice(0, this.#rows);
     const showReplaced = () => {
@@ -238,6 +261,7 @@ export class Reports {
       [theirs(nameOf(total)), [claimOf(question, total), total.told_us && html('span', { class: 'when' }, ` as of ${timeOf(total.told_us / 1000)}`)]])));
     if (totals && evidence.length < question.items) totals.toggleAttribute('open', true);
     return [hint(this.#problem), html('p', { class: 'notice bad', role: 'alert' }, this.#refusal && sentence(this.#refusal)),
-      this.#table(question), reportsCoverage(question, this.#loaded), totals];
+      this.#retraction && !isAccepted(this.#retraction) && html('p', { class: 'notice warn' }, 'The retraction is saved on this member. The group has not accepted it yet.'),
+      this.#table(question), reportsCoverage(question, this.#loaded, this.silent(question)), totals];
   }
 }

@@ -1,9 +1,8 @@
 // Adding evidence to a question or a topic, in the name of the member that serves the page.
-import { card, folded, hint, html, render, theirList, theirs } from './dom.js';
-import { choice, choices, field, form, input, onlyIf, select } from './form.js';
-import { group, nameOf, want } from './group.js';
+import { card, folded, hint, html, render, theirs } from './dom.js';
+import { choice, choices, field, form, hasDraft, input, onlyIf, select } from './form.js';
+import { group, isAccepted, nameOf, write } from './group.js';
 import { hasTotals, readWritten } from './model.js';
-import { post } from './net.js';
 import { mayWrite, signInPrompt } from './session.js';
 
 /** @import { Question, Report } from './model.js' */
@@ -14,25 +13,37 @@ import { mayWrite, signInPrompt } from './session.js';
 const SUGGESTIONS_MAX = 20;
 const STRENGTHS = { 2: 'Weak: 2 to 1', 4: 'Moderate: 4 to 1', 10: 'Strong: 10 to 1', 100: 'Very strong: 100 to 1', 1000: 'Overwhelming: 1,000 to 1' };
 
-/** @type {(question: Target, values: Values) => object} */
-function tellClaim({ number, hypotheses }, { value, loglik, favours, strength }) {
-  if (number) return { value };
-  if (loglik !== undefined) return { loglik: loglik.split(/[\s,]+/) };
-  return { loglik: hypotheses.map((_, i) => (`${i}` === favours ? Math.log(Number(strength)).toFixed(9) : '0')) };
+/** A comma may part decimals, thousands or two numbers, and a browser's own field for numbers drops it. @param {string} text */
+function numberOf(text) {
+  const plain = text.replace('−', '-').replace(/^\+/, '');
+  if (/^-?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(plain)) return plain.replace(/^(-?)\./, (_, sign) => `${sign}0.`).replace(/\.(?!\d)/, '');
+  throw new Error(`“${text}” is not one number. Write it like -1250.5, with a point before the decimals and no comma`);
 }
 
-/** @type {(question: Target, values: Values) => Promise<string>} */
+/** A billionth of a nat changes nothing, so those are always rounded. @type {(question: Target, values: Values) => object} */
+function tellClaim({ number, hypotheses }, values) {
+  if (number) return { value: numberOf(values.value), round: Boolean(values.round) };
+  if (values.exact) return { loglik: hypotheses.map((_, i) => numberOf(values[`loglik-${i}`])), round: true };
+  return { loglik: hypotheses.map((_, i) => (`${i}` === values.favours ? Math.log(Number(values.strength)).toFixed(9) : '0')) };
+}
+
+/** @type {(question: Target, values: Values) => Promise<string | import('./form.js').Pending>} */
 async function submitTell(question, values) {
   if (!values.observation) throw new Error('Give the observation a name');
   const about = question.topic ? { topic: question.topic, subject: question.subject ?? values.subject } : { question: question.question };
-  const { ack, duplicate, warning, refusals } = readWritten(await post('/v1/evidence', {
+  const written = readWritten(await write('/v1/evidence', {
     ...about, observation: values.observation, content: values.content || undefined, ...tellClaim(question, values),
+  }).catch((error) => {
+    throw error.problem === 'TOO_FINE' ? new Error('The value has more decimals than this question takes. Shorten it, or choose “Round it”') : error;
   }));
-  want('refresh');
-  const problem = refusals?.[0]?.detail ?? warning;
+  const problem = written.refusals?.[0]?.detail ?? written.warning;
   if (problem) throw new Error(`Your report was recorded but does not count: ${problem}`);
-  if (duplicate) return 'You had already sent this report, so nothing changed.';
-  return ack === 'committed' || ack === 'final' ? 'Your report was added.' : 'Your report is saved on this member. The group has not accepted it yet.';
+  const name = () => html('q', {}, theirs(values.observation));
+  if (written.duplicate && isAccepted(written)) return 'You had already sent this report, so nothing changed.';
+  return {
+    isDone: () => isAccepted(written), done: ['Your report was added: ', name(), '.'],
+    waiting: ['Your report ', name(), ' is saved on this member. The group has not accepted it yet, and you need not send it again.'],
+  };
 }
 
 /** @param {Target} question */
@@ -41,8 +52,13 @@ const hypothesisFields = ({ hypotheses }) => [
     choices('What does it point to?', hypotheses.map((name, value) => choice({ name: 'favours', value, required: true }, theirs(name))),
       choice({ name: 'favours', value: 'none' }, 'Can’t say')),
     field('How strong is it?', select('strength', STRENGTHS, '4'), 'How much more likely you would be to see this if that answer were true.')),
-  onlyIf('exact', 'on', field('Log-likelihoods', input('loglik', { required: true }), ['In nats, one for each of: ', theirList(hypotheses)])),
+  onlyIf('exact', 'on', hint('For each answer, the log-likelihood of what you saw, in nats. The highest is the one that it points to.'),
+    hypotheses.map((name, i) => field(['Log-likelihood if ', html('q', {}, theirs(name))], input(`loglik-${i}`, { required: true })))),
 ];
+
+/** @param {Target} question */
+const numberFields = ({ number }) => [field(['Value', number.unit && [' in ', theirs(number.unit)]], input('value', { required: true })),
+  choice({ type: 'checkbox', name: 'round' }, 'Round it', 'If it has more decimals than the question takes.')];
 
 /** @param {Target} question */
 function tellForm(question) {
@@ -51,7 +67,7 @@ function tellForm(question) {
     !question.question && field('Subject', input('subject', { required: true, maxlength: 400 }), 'An address, domain, URL or hash, in any spelling.'),
     field('Observation', input('observation', { required: true, maxlength: 128, list: !hasTotals(mode) && 'observations' }),
       hasTotals(mode) ? 'A short name for what you saw, such as “scan of 1 March”.' : 'Use exactly the same name as the other members. It counts once enough of them report on it.'),
-    number ? field(['Value', number.unit && [' in ', theirs(number.unit)]], input('value', { type: 'number', step: 'any', required: true })) : hypothesisFields(question),
+    number ? numberFields(question) : hypothesisFields(question),
     folded('More options', field('Supporting notes', html('textarea', { name: 'content', rows: 3, dir: 'auto' }), 'Shared with all members.'),
       !number && choice({ type: 'checkbox', name: 'exact' }, 'Enter exact numbers')));
 }
@@ -69,9 +85,12 @@ export function tellCard() {
     element.hidden = !fields;
     if (!fields) return;
     fields.hidden = !mayWrite();
-    fields.classList.toggle('closed', !question.isOpen);
+    const isStranded = !question.isOpen && hasDraft(fields);
+    fields.classList.toggle('closed', !question.isOpen && !isStranded);
+    fields.querySelector('.submit').toggleAttribute('hidden', isStranded);
     const invitation = mayWrite() ? hint('You are reporting as ', theirs(nameOf(group.status)), '.') : signInPrompt('add evidence');
-    render(intro, question.isOpen ? invitation : hint('This question has now closed.'));
+    render(intro, question.isOpen ? invitation : !isStranded ? hint('This question has now closed.')
+      : html('p', { class: 'notice warn' }, 'This question has now closed, so the draft below can’t be sent. It stays here for you to copy.'));
     const names = new Set([...reports].sort((a, b) => b.wall_us - a.wall_us).map(({ observation }) => observation));
     render(suggestions, [...names].slice(0, SUGGESTIONS_MAX).map((value) => html('option', { value })));
   }

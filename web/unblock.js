@@ -3,10 +3,10 @@
 import { button, card, hint, html, render, theirs } from './dom.js';
 import { field, form, input } from './form.js';
 import { sentence } from './format.js';
-import { group, nameOf, want } from './group.js';
+import { group, isAccepted, nameOf, want, write } from './group.js';
 import * as is from './model.js';
 import { readWritten } from './model.js';
-import { post, readAbout } from './net.js';
+import { readAbout } from './net.js';
 import { mayWrite, signInPrompt } from './session.js';
 
 const readUnblocked = is.object({ subject: is.text });
@@ -20,21 +20,20 @@ const OBSERVATION_TAG = 'a65cd796f61935a4'; // The start of its SHA-256.
 const STRONGEST = -50;
 
 /** This member's hosts come first, and need no group. An IPv6 address may stand for its banned network.
- *  @type {(path: string, target: Target, query: string, more?: object) => Promise<void>} */
+ *  @type {(path: string, target: Target, query: string, more?: object) => Promise<import('./form.js').Pending>} */
 async function send(path, { topic, found }, query, more) {
   const { subject } = readUnblocked(await readAbout(`/v1/topics/${topic.topic}/unblocks${query}`, found.subject));
   want('refresh');
-  const { ack, warning, refusals } = readWritten(await post(path, { topic: topic.topic, subject, observation: OBSERVATION, ...more }));
-  want('refresh');
-  const problem = refusals?.[0]?.detail ?? warning;
+  const written = readWritten(await write(path, { topic: topic.topic, subject, observation: OBSERVATION, ...more }));
+  const problem = written.refusals?.[0]?.detail ?? written.warning;
   if (problem) throw new Error(problem);
-  if (ack !== 'committed' && ack !== 'final') throw new Error('This is saved on this member, but the group has not accepted it yet');
+  return { isDone: () => isAccepted(written), waiting: 'This is saved on this member, but the group has not accepted it yet.', done: null };
 }
 
 /** @param {Target} target */
 const reachesBelow = ({ found }) => ['listed', 'disputed'].includes(found.list?.below);
 
-/** Marks need rules 6, whose lists have findings. @type {(target: Target, reason: string) => Promise<void>} */
+/** Marks need rules 6, whose lists have findings. @type {(target: Target, reason: string) => Promise<import('./form.js').Pending>} */
 const object = (target, reason) => send('/v1/evidence', target, reachesBelow(target) ? '?below=true' : '', {
   loglik: target.topic.hypotheses.map((_, i) => (i === 0 ? STRONGEST : 0)), content: reason || undefined,
   ...(target.found.list && { by_hand: true, reach: reachesBelow(target) ? 'and-below' : undefined }),
@@ -52,11 +51,13 @@ export function unblockCard(wantsFocus) {
   /** @type {Target} */
   let target;
   let [hasObjected, problem, awaitsFocus] = [false, '', wantsFocus];
+  /** @type {import('./form.js').Pending} */
+  let undoing;
   const state = html('div', { class: 'stack', role: 'status' });
   const fields = form('Unblock', ({ reason }) => object(target, reason), field('Reason', input('reason', { maxlength: 300 }), 'All members see it.'));
   const element = card('unblock', 'Unblock', state, fields);
   async function undo() {
-    problem = await send('/v1/retract', target, '?undo=true').then(() => '', (error) => sentence(error.message));
+    [undoing, problem] = await send('/v1/retract', target, '?undo=true').then((sent) => [sent, ''], (error) => [null, sentence(error.message)]);
     want('redraw');
   }
   return {
@@ -76,7 +77,7 @@ export function unblockCard(wantsFocus) {
       element.hidden = !hasObjected && !now.isBlocked;
       fields.classList.toggle('closed', hasObjected || !mayWrite());
       render(state, hasObjected ? outcomeOf(now) : hint(group.members.length > 1 ? 'This objects in this member’s name, and holds the entry back for the whole group. ' : 'This takes it off the list. ', 'You can undo it.'),
-        problem && html('p', { class: 'notice bad' }, problem),
+        problem && html('p', { class: 'notice bad' }, problem), undoing && !undoing.isDone() && html('p', { class: 'notice warn' }, undoing.waiting),
         mayWrite() ? hasObjected && html('p', {}, button('Take the objection back', undo)) : signInPrompt(hasObjected ? 'undo this' : 'unblock'));
       if (awaitsFocus && !element.hidden) element.querySelector(mayWrite() && !hasObjected ? 'input' : 'button').focus();
       awaitsFocus = false;

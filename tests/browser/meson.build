@@ -2,7 +2,7 @@
 # too, and are skipped where node, chromium or the packages of package.json are missing (`make browser` installs them).
 # They start first: at the end, the longest would run alone.
 browser_environment = environment({'CREDIMUS': credimus.full_path(), 'BROWSER': meson.project_build_root() / 'browser'})
-foreach name : ['verify', 'page', 'lists', 'promises', 'juries', 'checks', 'records', 'checker']
+foreach name : ['verify', 'page', 'lists', 'promises', 'juries', 'checks', 'records', 'outage', 'checker']
   test('browser ' + name, find_program('run.py'), args: [name], env: browser_environment,
     suite: ['cluster', 'browser'], depends: credimus, priority: 1)
 endforeach

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Starts a group and runs one of the browser tests against it; checker, site, claims, defaults and epochs need no group.
 
-usage: tests/browser/run.py checker|site|claims|defaults|epochs|verify|page|lists|promises|juries|checks|records
+usage: tests/browser/run.py checker|site|claims|defaults|epochs|verify|page|lists|promises|juries|checks|records|outage
 
 environment: CREDIMUS (the binary), BROWSER (a folder in which the packages of tests/browser/package.json are installed,
 `make browser` does that; the screenshots go there as well). Skipped, exit code 77, where something is missing; says what.
@@ -15,6 +15,7 @@ import sys
 import check_world
 import jury_world
 import list_world
+import outage_world
 import promise_world
 import record_world
 import world
@@ -88,7 +89,7 @@ def run(script, told, folder):
 
 
 def main():
-    if sys.argv[1:] not in (["checker"], ["site"], ["claims"], ["defaults"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"], ["juries"], ["checks"], ["records"]):
+    if sys.argv[1:] not in (["checker"], ["site"], ["claims"], ["defaults"], ["epochs"], ["verify"], ["page"], ["lists"], ["promises"], ["juries"], ["checks"], ["records"], ["outage"]):
         sys.exit(__doc__)
     need_node()
     if sys.argv[1] in ("claims", "defaults", "epochs"):
@@ -109,6 +110,12 @@ def main():
     if sys.argv[1] == "promises":
         with world.Cluster(promise_world.MEMBERS) as cluster, world.Cluster(1) as alone:
             code = run("test_promises.mjs", dict(promise_world.build(cluster, alone), chromium=chromium), folder)
+        sys.exit(code)
+    if sys.argv[1] == "outage":
+        with outage_world.group() as cluster:
+            told = outage_world.build(cluster)
+            os.environ["NODE_EXTRA_CA_CERTS"] = told["authority"]
+            code = run("test_outage.mjs", dict(told, chromium=chromium), folder)
         sys.exit(code)
     if sys.argv[1] in ("juries", "checks", "records"):
         build = {"juries": jury_world, "checks": check_world, "records": record_world}[sys.argv[1]].build

@@ -41,7 +41,7 @@ pageTest('a verdict says what it promises, beside textbook Bayes, and draws the 
   await seeTexts(page, '.kept bdi', ['m3', 'm2', 'm1']);
   await go(page, '#/questions?text=coin');
   await see(page, '#questions li', PROMISE);
-  await seeTexts(page, '#questions .meter', ['1,200 to 1']);
+  await seeTexts(page, '#questions .meter', ['1,100 to 1']);
   await seeTexts(page, '#questions .liars', ['']);
 });
 
@@ -185,13 +185,13 @@ pageTest('the shortest ask has a promise, and the older modes are among the opti
 
 pageTest('the members page counts opposed verdicts, and shows the weights that follow apart from those of panels', async (page) => {
   await load(page, '#/members');
-  await see(page, '#dissent tbody tr', /m0100%0100%\d of m1’s last \d/);
+  await see(page, '#dissent tbody tr', /m0100%100%0\d of m1’s last \d/);
   await see(page, '#members', 'Default questions have their own.');
   await edit(page, 'members*', ({ members }) => {
     Object.assign(members[0].dissent, { opposed: [0, 12, 3, 2, 1, 1, 0], here: { strikes: 12, weight: 0, alarmed: true } });
   });
   await page.reload();
-  await see(page, '#dissent tbody tr', /m0 Keeps opposing here100%00%12 of m1’s.*3 of m2’s.*And at 1 more asker/);
+  await see(page, '#dissent tbody tr', /m0 Keeps opposing here0%100%012 of m1’s.*3 of m2’s.*And at 1 more asker/);
   await see(page, '#dissent', 'no proof of lying');
   await shot(page, 'dissent');
 });

@@ -47,7 +47,7 @@ static void health_dissent_add_member(const struct dissent_view *view, uint32_t 
         troubles, (struct health_kind){key, HEALTH_WARNING, titles[is_self], remedies[is_self]},
         "%s has the weight %.2f on %s; it opposed the verdicts on %.*s", name, (double)weight / STANDING_ONE,
         is_shared ? "all default questions"
-                  : "this member's own questions, except those with a subject, with --one-in or from the C client",
+                  : "this member's own questions, except those with a subject or without an owner",
         (int)askers.bytes, askers.bytes > 0 ? askers.data : "");
     health_fill(health_label(is_shared ? "member_dissents" : "member_dissents_here", trouble), "PARTNER", name);
     text_free(&askers);

@@ -182,7 +182,8 @@ void writes_resume(struct request *request) {
     carry_settle(request);
     if (s->existed && !s->is_executed) (void)joining_is_executed(request);
     if (s->is_void && !s->is_adrift) {
-        answer_sentence(request, STATUS_UNAVAILABLE, "this member's lane has restarted, so send the request again");
+        answer_sentence(request, STATUS_UNAVAILABLE,
+                        "this member has just recovered from a loss of data, so send the request again");
         return;
     }
     enum ack ack = writes_ack_reached(request);

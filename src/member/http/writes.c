@@ -232,10 +232,9 @@ static enum status judge_repeated(struct request *request, const struct draft *d
             return refusal_say(
                 ret_refusal, STATUS_BUSY,
                 "this member's previous report on the observation is not committed yet: replace it in a moment");
-        return refusal_say(ret_refusal, why,
-                           "this member has already reported something else about this observation, in batch %" PRIu64
-                           " of its lane, item %" PRIu32,
-                           place.seq, place.index);
+        return refusal_say(
+            ret_refusal, why,
+            "this member has already reported something else about this observation; give the new report another name");
     case DEDUP_RETRACTED:
         if (why != STATUS_DUPLICATE_OBSERVATION) break;
         return refusal_say(ret_refusal, why,

@@ -24,7 +24,7 @@ const browser = await require('playwright-core').chromium.launch({
 after(() => browser.close());
 
 // Starting a renderer costs more than most tests do, so they share one tab and clean up after themselves.
-const tab = await browser.newPage({ viewport: DESKTOP, locale: 'en-GB' });
+const tab = await browser.newPage({ viewport: DESKTOP, locale: 'en-GB', ignoreHTTPSErrors: 'authority' in world });
 const faults = [];
 tab.setDefaultTimeout(HANG_MS);
 tab.on('pageerror', (error) => faults.push(error.stack));

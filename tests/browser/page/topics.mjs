@@ -145,7 +145,7 @@ pageTest('the topics show a waiting proposal, and the banner names an objector',
   await page.getByRole('link', { name: 'See what is proposed' }).click();
   await see(page, '#awaited', /scanners.*1 of the 6 votes needed: m2\.credimus topic vote MEMBER_DIR scanners/);
   await see(page, '.card', /terms for spam.*TLP:AMBER1 of the 6 votes needed: m1.*<img src=x> 50.*Nothing can ever be decided/);
-  await see(page, '#notices', `objecting: m5. ${MARKUP}`);
+  await see(page, '#notices', `objecting: m5. For its operator: ${MARKUP}`);
   await shot(page, 'proposal');
   await load(page, '#/topics/spam');
   await see(page, 'h1', 'Topic not found');

@@ -51,7 +51,8 @@ pageTest('question asked and evidence added then the group has both', async (pag
   await page.locator('#field-observation').fill('inspection');
   await page.getByText('More options').click();
   await page.getByLabel('Enter exact numbers').check();
-  await page.locator('#field-loglik').fill('0, -1.386294361');
+  await page.locator('#field-loglik-0').fill('0');
+  await page.locator('#field-loglik-1').fill('-1.386294361');
   await press(page, 'Add evidence');
   await see(page, '#tell .notice.bad', 'observation');
   await page.locator('#field-observation').fill('second look');
@@ -77,8 +78,12 @@ pageTest('standing number asked and a reading added then as typed, or refused wi
   await page.locator('#field-observation').fill('noon');
   await page.getByLabel('Value in m').fill('2.345');
   await press(page, 'Add evidence');
-  await see(page, '#tell .notice.bad', 'decimal');
-  await page.getByLabel('Value in m').fill('2.35');
+  await see(page, '#tell .notice.bad', /^The value has more decimals [^-]*“Round it”\.$/);
+  await page.getByLabel('Value in m').fill('2,35');
+  await press(page, 'Add evidence');
+  await see(page, '#tell .notice.bad', '“2,35” is not one number');
+  await page.getByLabel('Value in m').fill('2.3512');
+  await page.getByLabel('Round it').check();
   await press(page, 'Add evidence');
   await see(page, '#reports', /m12\.35 m Waiting for others/);
 });
