@@ -1,4 +1,4 @@
-"""Four members, of whom m3 has lost its weight on m0's questions. m0 is shown, behind TLS, and reading there needs a token."""
+"""Four members, of whom m3 has lost its weight on m0's questions. m0 is shown, behind TLS, and wants a token."""
 
 import os
 from typing import Any

@@ -1,4 +1,4 @@
-"""A label that is typed into a spot check's table is taken over or named, whatever a spreadsheet or other options do to that table."""
+"""A label typed into a spot check's table is taken over or named, whatever spreadsheets or other options do."""
 
 import subprocess
 import sys
@@ -87,6 +87,16 @@ class Typing(Batch):
             self.assertIn("typed in, so it was not replaced: 5", self.call(f"{LINE} {more}", 1))
             self.resume(more)
             self.assertEqual(self.reviews(), wanted)
+
+    def test_verdicts_of_another_pool_do_not_become_reviews(self) -> None:
+        truth = ["cat" if i % 10 else "dog" for i in range(900)]
+        votes = [it if i % 7 else PETS[it == "cat"] for i, it in enumerate(truth)]
+        self.write("truth.csv", [["id", "truth"], *enumerate(truth)])
+        self.files = [self.write("m.csv", [["id", "label"], *enumerate(votes)])]
+        line = "--draw 400 --seed 1 --answers truth.csv --one-in 3 -o out.csv"
+        self.call(f"{line} --by-class")
+        self.write("out.csv", self.read("out.csv"))
+        self.assertIn("may have been typed in", self.call(line, 1))
 
     def test_an_erased_verdict_is_named(self) -> None:
         table = self.begin(PADDED)

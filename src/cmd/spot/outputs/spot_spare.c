@@ -43,7 +43,7 @@ enum status spot_spare_answers(struct spot_table *table) {
         /* An older table is held against the new one, once that is decided. A check that is yet to be opened has none. */
         if (file != SPOT_FILE_OUTPUT || spot_only_draws(table->session->run.invocation) ||
             table->sample->draw == NULL)
-            TRY(spot_spare_labels(table, file, NULL));
+            TRY(spot_spare_labels(table, (enum spot_file)file, NULL));
     }
     return STATUS_OK;
 }

@@ -355,7 +355,7 @@ static enum status typed_refuse_all(const struct typed_table *typed, enum spot_f
     return importer_fail(
         &typed->table->session->run.importer, STATUS_CONFLICT,
         "%s has labels that were typed in, so it was not replaced: %zu, of which the first is \"%.*s\" for \"%.*s\". Give %s another name; --reviewed then takes them from this file",
-        typed->name, typed->count, TYPED_SHOWN(first->word), TYPED_SHOWN(first->subject), spot_option_of(file));
+        typed->name, typed->count, TYPED_SHOWN(first->word), TYPED_SHOWN(first->subject), spot_option_of((int)file));
 }
 
 enum status spot_spare_labels(struct spot_table *table, enum spot_file file, size_t *ret_taken) {
