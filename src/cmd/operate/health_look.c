@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
+#include "base/rules.h"
 #include "client/cleartext.h"
 #include "cmd/follow/outlet_kinds.h"
 #include "cmd/lists/inquiry.h"
@@ -210,7 +211,8 @@ static void health_ask_as_host(const struct invocation *invocation, struct healt
 
 static void health_look_at_member(struct client *client, struct health_facts *facts) {
     facts->member.status = health_ask(client, "/v1/status", false, facts);
-    if (facts->member.status == NULL) return;
+    /* One that is too old is named as such, and not as one that does not answer. */
+    if (reply_whole(facts->member.status, "rules_known") < OLDEST_PEER_RULES) return;
     facts->member.health = health_ask(client, "/v1/health", false, facts);
 }
 
