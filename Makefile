@@ -129,7 +129,7 @@ third-party: servers ## run the tests that need those servers, and the suites th
 	    'cluster resolvers' 'cluster rule_lists'
 	@scripts/run-tests $(BUILD) $(addprefix --suite ,$(FOREIGN) packaging docs scripts)
 
-upgrades: all ## build every release, and upgrade a running group of each one member at a time (a quarter of an hour)
+upgrades: all ## build every release, and upgrade a group of each; that of the last one member at a time (a quarter of an hour)
 	$(ENSURE) $(if $(COMETBFT),check,cometbft)
 	@scripts/upgrades $(BUILD)
 
