@@ -223,8 +223,6 @@ int main(int count, char **arguments) {
     printf("%u reports, %u members, %u blocks, %u question%s\n", blocks * TELLS * members, members, blocks, questions,
            questions == 1 ? "" : "s");
     if (load.lifetime > 0) printf("questions stand, and evidence counts for %u blocks\n", load.lifetime);
-    load.mode = MODE_PANEL;
-    run_machine(&load, loglik);
     load.mode = MODE_POOL;
     run_machine(&load, loglik);
     for (load.mode = MODE_MEDIAN; load.lifetime == 0 && load.mode <= MODE_INDEPENDENT; load.mode++)

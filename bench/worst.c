@@ -194,7 +194,7 @@ static const struct worst_case {
 
 static double worst_run(const struct worst_case *c, uint32_t members) {
     static struct worst w;
-    w.group = group_new(members);
+    w.group = group_new_by(members, c->mode == MODE_PANEL ? RULES_NO_PANELS - 1 : RULES_NEWEST);
     w.hypotheses = c->hypotheses;
     w.mode = c->mode;
     w.spread = c->spread;

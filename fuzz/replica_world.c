@@ -279,10 +279,11 @@ static void set_away(uint32_t number, bool away) {
     }
 }
 
-static struct question_id questions[4]; /* a panel, a pool, and a trimmed one of either mode */
+static struct question_id questions[4]; /* two pools, and a trimmed one of either mode */
 
 static void replica_world_trim(struct item_ask *ask) {
-    ask->mode = ask->mode == MODE_POOL ? MODE_INDEPENDENT : MODE_MEDIAN;
+    ask->mode = ask->rho_thousandths == 0 ? MODE_INDEPENDENT : MODE_MEDIAN;
+    ask->rho_thousandths = 0;
     ask->cap = 0;
     ask->window_us = 0;
 }
@@ -293,10 +294,10 @@ void world_item(uint32_t dice, struct writer *ret_bytes) {
     struct slice text = slice_of_text(texts[dice / 16 % 8]);
     struct question_id question = questions[dice / 4 % 4];
     if (item.kind == ITEM_ASK) {
-        item.ask =
-            (struct item_ask){.title = text, .hypotheses_count = 2, .mode = dice / 8 % 2 ? MODE_POOL : MODE_PANEL};
+        item.ask = (struct item_ask){.title = text, .hypotheses_count = 2, .mode = MODE_POOL};
         item.ask.hypotheses[0] = slice_of_text("yes");
         item.ask.hypotheses[1] = slice_of_text("no");
+        item.ask.rho_thousandths = dice / 8 % 2 ? 0 : 200;
         item.ask.cap = 10 * QUANTA_PER_NAT;
         item.ask.decide_at = dice / 4 % 2 ? PARAMETER_LIMIT_QUANTA : 3 * QUANTA_PER_NAT;
         item.ask.window_us = 1000000;

@@ -42,17 +42,14 @@ async function submitAsk(values) {
   return null;
 }
 
-const olderModes = () => [
-  choice({ name: 'mode', value: 'pool', required: true }, 'Each member has its own',
-    'A pool: separate logs, scans or sightings. Liars below a third can block a verdict, or make a wrong one while honest evidence is weak.'),
-  choice({ name: 'mode', value: 'panel' }, 'Members assess the same thing',
-    'A panel: one document, sample or event. Many small lies add up, and can turn the probabilities around.')];
+const poolChoice = () => choice({ name: 'mode', value: 'pool', required: true }, 'A pool',
+  'It adds up separate logs, scans or sightings. Liars below a third can block a verdict, or make a wrong one while honest evidence is weak.');
 
 const boundedRule = () => onlyIf('mode', 'median',
   choice({ type: 'checkbox', name: 'independent' }, 'The members’ evidence is independent', 'Then it adds up, and decides sooner. Leave this off if they may have seen the same things.'),
   hint('If honest members report true likelihoods, which nobody has tested, at most 1 question in 99 gets a wrong verdict, whatever liars below a third say.'));
 
-const olderRules = () => [choices('Where does the evidence come from?', olderModes()),
+const olderRules = () => [choices('Kind of question', poolChoice()),
   html('p', { class: 'notice' }, `For verdicts with a bounded error, the group has to move to rules ${RULES_TRIMMED}. Its operators each run `,
     html('code', {}, `credimus member propose MEMBER_DIR rules ${RULES_TRIMMED}`), '.')];
 
@@ -61,9 +58,9 @@ const askOptions = (isBounded) => folded('More options',
   field('Subject', input('subject', { maxlength: 400 }), 'A domain, address or other thing. Members who ask the same about it share one question.'),
   choice({ type: 'checkbox', name: 'wait' }, 'Wait for all members', 'When time is up, by default in an hour, a quorum is enough.'),
   field('Deadline', select('deadline', { 0: 'None', ...PERIODS })),
-  isBounded && onlyIf('kind', 'choice', choices('Older modes',
-    choice({ name: 'mode', value: 'median', checked: true }, 'None', 'Only the older modes can stay open after a verdict, but their error has no bound.'), olderModes())),
-  onlyIf('mode', 'pool|panel|',
+  isBounded && onlyIf('kind', 'choice', choices('Kind of question',
+    choice({ name: 'mode', value: 'median', checked: true }, 'With a bounded error', 'Only a pool can stay open after a verdict, but its error has no bound.'), poolChoice())),
+  onlyIf('mode', 'pool|',
     choice({ type: 'checkbox', name: 'standing' }, 'Keep it open after a verdict', 'The verdict then follows new evidence.'),
     onlyIf('standing', 'on', field('Evidence expires after', select('lifetime', { 0: 'Never', ...PERIODS }))),
     field('Required margin', input('margin', { type: 'number', min: 1, max: 256, placeholder: 'The group’s default' }),

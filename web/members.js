@@ -15,10 +15,6 @@ const readProofs = is.object({
 
 const QUIET_MS = 3000;
 const ASKERS_SHOWN = 4;
-const SUSPICIONS = {
-  drift: 'Drifts away from the others', sign: 'Always leans one way', collusion: 'Agrees suspiciously with another member',
-  timing: 'Reports in step with another member', copying: 'Copies other members', omission: 'Skips observations',
-};
 const OFFENCES = { fork: 'Signed two histories', vote: 'Voted twice', answer: 'Failed an honesty challenge', reveal: 'Lied about a canary' };
 const TROUBLES = {
   no_address: 'No address is known', no_host: 'Its host name does not resolve', closed: 'Nothing is listening on its port',
@@ -49,9 +45,10 @@ function memberRow(who) {
   const lane = group.status.lanes.find(({ member }) => member === who.member);
   return [
     [theirs(nameOf(who)), who.proof && html('p', { class: 'hint bad' }, explain(OFFENCES, who.proof))],
-    connectionOf(who), meter(who.weight, 'decided'), meter(who.reputation),
-    [meter(who.suspicion, who.alarmed ? 'bad' : 'warn'), who.suspicion > 0 && hint(explain(SUSPICIONS, who.reason)),
+    connectionOf(who),
+    [meter(who.weight, who.alarmed ? 'bad' : 'decided'), who.suspicion > 0 && hint(`Suspicion ${Math.round(100 * who.suspicion)}%`),
       who.straying.map((one) => hint(`Off in ${one.missed} of ${one.rounds} rounds of `, theirs(one.subject), ` (${one.topic})`))],
+    meter(who.reputation),
     meter(Math.min(1, (room.members.find(({ member }) => member === who.member)?.held ?? 0) / room.common)),
     lane && [batchNumber(lane.seq), lane.sealed ? ', sealed' : lane.forked && ', forked'],
   ];
@@ -141,9 +138,9 @@ export function membersView() {
       html('div', { class: 'intro' }, html('h1', {}, 'Members'), html('p', { class: 'soft' }, membersSummary())),
       html('div', { class: 'card figures' }, membersFigures()),
       dissentCard(),
-      card('members', 'Connections and standing', table(['Member', 'Connection', hasDissent() ? 'Weight elsewhere' : 'Weight', 'Reputation', 'Suspicion', 'Room taken', 'Batches'], group.members.map(memberRow)),
-        hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.',
-          hasDissent() && ' These weights hold in panels, pools, plain juries and series. Default questions have their own.', ' A topic of questions learns its own reputations, which its page shows.')),
+      card('members', 'Connections and standing', table(['Member', 'Connection', hasDissent() ? 'Weight elsewhere' : 'Weight', 'Reputation', 'Room taken', 'Batches'], group.members.map(memberRow)),
+        hint('Weight is how much a member’s evidence counts. It follows reputation, falls if a member keeps straying in a series, and drops to zero on proof of cheating.',
+          hasDissent() && ' These weights hold in pools, plain juries and series. Default questions have their own.', ' A topic of questions learns its own reputations, which its page shows.')),
       [...juries.values()].map((jury) => jurorsCard(jury, jurorWarnings(jury))), influenceCards(),
       card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0
         ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : noProofsHint())),

@@ -180,7 +180,7 @@ const influence = object({
 export const readMembers = object({
   quorum: count,
   members: perMember({
-    weight: share, reputation: share, suspicion: share, reason: maybe(text), alarmed: isTrue, straying, proof: maybe(text),
+    weight: share, reputation: share, suspicion: share, alarmed: isTrue, straying, proof: maybe(text),
     dissent: maybe(object({ ...dissentFigures, here: object(dissentFigures), opposed: listOf(count, 256), window: object({ questions: count }) })),
     room_used: maybe(share), lists: maybe(listOf(influence, PAGE_MAX)),
   }),

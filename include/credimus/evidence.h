@@ -35,7 +35,7 @@ extern "C" {
 /* The modes of a question. The first two bound the chance of a wrong verdict against a third of liars, and take rules 8. */
 #define CREDIMUS_MEDIAN      4 /* the members' evidence may overlap in any way; choose this if in doubt */
 #define CREDIMUS_INDEPENDENT 5 /* no two members share evidence */
-#define CREDIMUS_PANEL       0
+#define CREDIMUS_PANEL       0 /* only in stored data: it can't be asked */
 #define CREDIMUS_POOL        1
 /* The hypothesis to commit to for a question that is not a canary. */
 #define CREDIMUS_ORDINARY (-1)
@@ -46,8 +46,8 @@ int credimus_nats(const char *decimal, int64_t *quanta);
 /* SHA-256, as in the content field of a tell. */
 int credimus_hash(const void *data, size_t data_size, uint8_t hash[CREDIMUS_HASH_SIZE]);
 
-/* Derives an observation id from any identifying bytes: the first 16 bytes of their SHA-256, in hex. Members of a
- * panel can use it to arrive at the same id for the same event. */
+/* Derives an observation id from any identifying bytes: the first 16 bytes of their SHA-256, in hex. Members who
+ * report a number can use it to arrive at the same id for the same event. */
 int credimus_observation_id(const void *data, size_t data_size, char id[CREDIMUS_OBSERVATION_ID_SIZE]);
 
 /* Derives a key pair (RFC 8032, section 5.1.5) from a seed, such as the one in a member's `key` file. The secret is
@@ -57,28 +57,28 @@ int credimus_key(const uint8_t seed[CREDIMUS_SEED_SIZE], uint8_t secret[CREDIMUS
 
 /* --- Items --- */
 
-/* Amounts in quanta, durations in microseconds; ranges are in docs/clients/formats.md. Only a panel or a pool has cap, rho,
- * min_margin, window and family. */
+/* Amounts in quanta, durations in microseconds; ranges are in docs/clients/formats.md. Only a pool has cap, rho,
+ * min_margin and window. */
 struct credimus_ask {
     const char *title;
     const char *const *hypotheses;
     uint32_t hypotheses_count; /* 2 to 64 */
-    uint32_t mode;             /* always set it: 0 is CREDIMUS_PANEL */
+    uint32_t mode;             /* always set it: 0 is refused */
     const int64_t *prior;      /* one per hypothesis, or NULL for uniform */
-    int64_t cap;               /* 0: 2 nats in a panel, and half of decide_at in a pool */
+    int64_t cap;               /* 0: half of decide_at */
     uint32_t rho_thousandths;
     int64_t decide_at; /* 0: ln 99 */
     uint32_t min_margin;
     uint64_t window_us;                     /* 0: an hour */
     uint64_t deadline_us;                   /* 0: none */
     uint8_t commitment[CREDIMUS_HASH_SIZE]; /* zeros for POST /v1/questions, where the member makes it */
-    const char *family;                     /* NULL: none */
+    const char *family;                     /* must be NULL */
 };
 
 /* Further terms of a question. Zeros ask for none. */
 struct credimus_ask_options {
     const char *subject;    /* all who ask about it on the same terms share one question; NULL: none */
-    uint32_t min_support;   /* only in a panel or a pool */
+    uint32_t min_support;   /* only in a pool */
     uint32_t waits_for_all; /* 1: until the deadline, for which 0 then means an hour, a verdict needs every member */
 };
 

@@ -35,7 +35,6 @@ from ._trust import Trust
 from ._verify import Verdict, verify
 from ._waiting import NotYet, await_answer
 
-MODES = {"same": "panel", "own": "pool"}
 RATE_TRIES = 10
 LOOKUP_BATCH = 5000  # Even the longest subjects then fit into one request.
 
@@ -82,7 +81,7 @@ class Member:
         *,
         one_in: int | None = None,
         independent: bool = False,
-        evidence: Literal["same", "own"] | None = None,
+        evidence: Literal["own"] | None = None,
         tolerance: Amount | None = None,
         unit: str | None = None,
         decimals: int | None = None,
@@ -99,15 +98,15 @@ class Member:
         wait_for_all: bool = False,
         window: Duration | None = None,
         deadline: Duration | None = None,
-        family: str | None = None,
+        family: None = None,
         canary: object = None,
         ack: Ack = "committed",
     ) -> str:
         """Ask the group a question and return its id. If this member asks it again, it gets the same id.
 
         Give `hypotheses`, or `tolerance` if the answer is a number. A verdict on hypotheses is rarely wrong, even if
-        just under a third of the members lie. The older modes make no such promise; only they and numbers take
-        `standing`, `lifetime`, `cap`, `rho`, `min_margin`, `min_support`, `window` and `family`.
+        just under a third of the members lie. A pool makes no such promise; only pools and numbers take
+        `standing`, `lifetime`, `cap`, `rho`, `min_margin`, `min_support` and `window`.
 
         Args:
             title: What is asked.
@@ -116,12 +115,12 @@ class Member:
                 verdict. No member owns this one: it is shared only under the same title, and ends only with its
                 verdict or its deadline (default: a day).
             independent: No two members share evidence, so it adds up and decides sooner.
-            evidence: An older mode, in which members look at the "same" thing, or each has its "own" evidence.
+            evidence: With "own", a pool: it adds up each member's own evidence, and can be a standing question.
             tolerance: How much more or less still counts as the same number.
             unit: The number's unit.
             decimals: The number's decimal places. Default: as many as `tolerance` has.
             subject: A domain, address, hash or other name, in any spelling. All who ask the same about it share one
-                question, which has no owner unless it is a canary, a number or in an older mode.
+                question, which has no owner unless it is a canary, a number or a pool.
             owned: With `subject`: its first asker can close it, and asking after its end starts a new round.
             standing: Keep the question open, so that its verdict follows the evidence.
             lifetime: How long evidence on a standing question counts. Default: for ever.
@@ -132,9 +131,9 @@ class Member:
             min_margin: How many liars a decision must withstand.
             min_support: How many members' reports would have to be thrown out to undo a decision.
             wait_for_all: Decide only when every member has reported, or with a quorum at the deadline (default: 1 h).
-            window: How long an observation waits for the other members' reports.
+            window: How long an observation of a number waits for the other members' reports.
             deadline: How long until the question closes, decided or not.
-            family: The family of questions from which the members' skill is learnt.
+            family: Families have been removed, so the member refuses any.
             canary: The hypothesis known to be true; it stays secret until it is revealed.
             ack: How safe the question must be before this returns.
         """
@@ -849,11 +848,13 @@ def _mode(independent: bool, evidence: str | None, tolerance: Amount | None) -> 
         return "independent" if independent else "median"
     if independent:
         raise ValueError("independent goes with neither evidence nor tolerance")
-    if tolerance is None and evidence in MODES:
-        return MODES[evidence]
+    if evidence == "same":
+        raise ValueError('evidence="same" has been removed; leave it out: the default allows for shared evidence')
+    if tolerance is None and evidence == "own":
+        return "pool"
     if tolerance is not None and evidence is None:
         return "number"
-    raise ValueError('evidence is "same" or "own", and does not go with the tolerance of a number')
+    raise ValueError('evidence can only be "own", and does not go with the tolerance of a number')
 
 
 def _names(hypotheses: Iterable[object] | None) -> list[str] | None:

@@ -445,7 +445,7 @@ int option_engine(const struct invocation *invocation, uint32_t option, enum eng
 
 int option_word(const struct invocation *invocation, uint32_t option, const char *const *words, const char *otherwise,
                 const char **ret_word) {
-    char list[128] = "";
+    char list[128] = "", whole[128];
     const char *text = option_text(invocation, option, otherwise);
     *ret_word = NULL;
     if (text == NULL) return COMMAND_DONE;
@@ -455,8 +455,11 @@ int option_word(const struct invocation *invocation, uint32_t option, const char
         (void)strncat(list, words[i], sizeof list - strlen(list) - 1);
     }
     if (*ret_word != NULL) return COMMAND_DONE;
-    return command_misuse(invocation, "--%s must be one of %s, not \"%s\"", invocation->command->options[option].name,
-                          list, text);
+    const char *name = invocation->command->options[option].name;
+    (void)snprintf(whole, sizeof whole, "%s --%s %s", invocation->command->name, name, text);
+    const char *instead = removed_instead(REMOVED_OPTION, slice_of_text(whole));
+    if (instead != NULL) return command_misuse(invocation, "--%s %s has been removed; %s", name, text, instead);
+    return command_misuse(invocation, "--%s must be one of %s, not \"%s\"", name, list, text);
 }
 
 int options_check_topic(const struct invocation *invocation, const char *name) {

@@ -61,18 +61,12 @@ def save(directory, name, data):
 
 
 def certificates(cluster, told):
-    """Certificate files of verdicts, of open questions and of a family."""
+    """Certificate files of verdicts and of open questions."""
     first = cluster.members[world.SHOWN]
-    family = first.ask(title="Which of two?", hypotheses=["one", "two"], mode="panel", family="pairs")
-    height = first.status()["height"]
-    cluster.wait_until(lambda: all(m.status()["height"] >= height for m in cluster.members), "all know the question")
-    for i, member in enumerate(cluster.members):
-        world.tell(member, family, f"look {i}", llr="1.5")
-    first.request("POST", "/v1/families/pairs/close?ack=final")
     files = {}
     paths = {"verdict": "decided", "open": "open", "number": "number", "measured": "measured", "lapsed": "lapsed"}
-    for name, path in {**{name: told["asked"][asked] for name, asked in paths.items()}, "family": "families/pairs"}.items():
-        files[name] = save(told["directory"], f"{name}.cert", wait_for_certificate(cluster, first, path))
+    for name, asked in paths.items():
+        files[name] = save(told["directory"], f"{name}.cert", wait_for_certificate(cluster, first, told["asked"][asked]))
     return files
 
 

@@ -147,7 +147,7 @@ pageTest('every view of a promise fits a phone and a desktop, and axe finds noth
   }
 });
 
-pageTest('the shortest ask has a promise, and the older modes are among the options', async (page) => {
+pageTest('the shortest ask has a promise, and a pool is among the options', async (page) => {
   const ask = async (title, choose) => {
     await go(page, '#/ask');
     await page.locator('#field-title').fill(title);
@@ -159,7 +159,7 @@ pageTest('the shortest ask has a promise, and the older modes are among the opti
   const independent = page.getByLabel('evidence is independent');
   await load(page);
   await signIn(page);
-  assert.equal((await ask('Plainly?', async () => assert.ok(await page.getByLabel('Each member has its own').isHidden()))).mode, 'median');
+  assert.equal((await ask('Plainly?', async () => assert.ok(await page.getByLabel('adds up separate logs').isHidden()))).mode, 'median');
   assert.equal((await ask('Added up?', async () => {
     await page.getByRole('radio', { name: 'A number' }).check();
     await page.getByRole('radio', { name: 'One of several' }).check();
@@ -169,21 +169,21 @@ pageTest('the shortest ask has a promise, and the older modes are among the opti
     await independent.check();
     await page.getByText('More options').click();
     assert.ok(await page.getByLabel('Keep it open').isHidden());
-    await page.getByLabel(/Each member has its own.*Liars below a third can block/).check();
+    await page.getByLabel(/A pool.*Liars below a third can block/).check();
     assert.ok(await independent.isHidden());
     await page.getByLabel('Keep it open').check();
   });
   assert.deepEqual([pool.mode, pool.standing.closed], ['pool', false]);
   const undone = await ask('Changed my mind?', async () => {
     await page.getByText('More options').click();
-    await page.getByLabel('Members assess the same thing').check();
+    await page.getByLabel('adds up separate logs').check();
     await page.getByLabel('Required support').fill('3');
-    await page.getByRole('radio', { name: /^None/ }).check();
+    await page.getByRole('radio', { name: /^With a bounded/ }).check();
   });
   assert.equal(undone.mode, 'median');
 });
 
-pageTest('the members page counts opposed verdicts, and shows the weights that follow apart from those of panels', async (page) => {
+pageTest('the members page counts opposed verdicts, and shows the weights that follow apart from those of pools', async (page) => {
   await load(page, '#/members');
   await see(page, '#dissent tbody tr', /m0100%100%0\d of m1’s last \d/);
   await see(page, '#members', 'Default questions have their own.');

@@ -1,11 +1,12 @@
 // web/verify.js against the pinned vectors, and beside `credimus verify` on certificates of real members: both have to
 // say the same of a file, whole, with any byte changed, and with lines missing, doubled or in another order.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { createPrivateKey, sign, createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, writeFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import test from 'node:test';
 import * as verify from '../../web/verify.js';
 
@@ -180,14 +181,22 @@ test('certificates of real members then good, and as the binary reads them', asy
     assert.deepEqual(result.signers, theirs.json.signers);
     assert.equal(Number(result.needed), theirs.json.needed);
     assert.equal(verify.thresholdText(result.checkpoint.threshold), theirs.json.threshold);
-    assert.equal(result.isCalibration, name === 'family');
     assert.equal(result.roster.heads, theirs.json.members);
-    if (result.isCalibration) continue;
     assert.equal(result.isVerdict, ['verdict', 'measured'].includes(name));
     assert.equal(verify.toHex(result.belief.question), theirs.json.question);
     assert.equal(result.belief.title, theirs.json.title);
     assert.equal(Number(result.belief.flipMargin), theirs.json.flip_margin);
     assert.equal(['open', 'decided', 'undecided'][Number(result.belief.status)], theirs.json.status);
+  }
+});
+
+test('stored certificates of panels and families then good', async () => {
+  execFileSync('tar', ['-xf', fileURLToPath(new URL('../compat/panels-2b61c29a.tar.xz', import.meta.url)), '-C', folder]);
+  const stored = await verify.readGenesis(readFileSync(join(folder, 'panels/net/genesis.json'), 'utf8'));
+  for (const kind of ['panel', 'family']) {
+    const { ok, reason, result } = await verify.verifyCertificate(readFileSync(join(folder, `panels/late-${kind}.cert`)), stored);
+    assert.ok(ok, reason);
+    assert.equal(result.isCalibration, kind === 'family');
   }
 });
 

@@ -66,7 +66,7 @@ def ask_all(cluster):
         "open": first.ask(title="Which release candidate goes out?", hypotheses=["rc1", "rc2", "none of them"], mode="pool"),
         "bare": first.ask(title="Is the bridge at Arnstorf passable?", hypotheses=["passable", "closed"], mode="pool"),
         "second": first.ask(title="Does 198.51.100.23 scan ports?", hypotheses=["yes", "no"], mode="pool"),
-        "waiting": first.ask(title="Did the sensor at the weir fire?", hypotheses=["yes", "no"], mode="panel"),
+        "waiting": first.ask(title="How high is the weir?", mode="number", tolerance="1"),
         "hostile": first.ask(title=HOSTILE, hypotheses=["<b>yes</b>", "no"], mode="pool"),
         "number": first.ask(title="How warm is the hall?", mode="number", tolerance="0.5", decimals=1, unit="<i>°C</i>", subject="<b>Hall 3</b>",
                             standing=True, lifetime=30 * 86400),
@@ -116,9 +116,9 @@ def tell_all(cluster, asked):
 
 
 def report_too_few(cluster, question):
-    """Reports on one observation of a panel, fewer than it takes; the member that is shown gives one of them."""
+    """Reports on one observation of a number, fewer than it takes; the member that is shown gives one of them."""
     for member in cluster.members[SHOWN:SHOWN + 3]:
-        tell(member, question, "<b>3 o'clock</b>", llr="2")
+        tell(member, question, "<b>3 o'clock</b>", value="2")
 
 
 def copy_liar(cluster):

@@ -1,11 +1,8 @@
-"""Canaries, families and challenges on real members: what is hidden stays hidden until it is revealed, a liar loses by it, and all
-members come to the same labels."""
+"""Canaries and challenges on real members: what is hidden stays hidden until it is revealed, and a liar loses by it."""
 import json
-import os
 
 from cluster import Cluster
 
-FAMILY = "birds of bay/7"
 PICTURES = 12
 CANARIES = 2  # the first ones
 LIAR = 3
@@ -68,8 +65,8 @@ def ask_pictures(cluster):
     questions = []
     for picture in range(PICTURES):
         canary = ["--canary", truth_of(picture)] if picture < CANARIES else []
-        options = ["--title", f"What is on picture {picture}?", "--hypotheses", "bunting,grosbeak", "--mode", "panel", "--family",
-                   FAMILY, "--decide-at", "40"]
+        options = ["--title", f"What is on picture {picture}?", "--hypotheses", "bunting,grosbeak", "--mode", "pool",
+                   "--decide-at", "40", "--cap", "2"]
         printed = cluster.run("ask", m0.directory, *options, *canary)
         assert printed == cluster.run("ask", m0.directory, *options, *canary), "the same ask is another question"
         questions.append(printed.strip())
@@ -77,7 +74,7 @@ def ask_pictures(cluster):
     # Whoever looks at all that is shown sees no difference between the kinds.
     shown = [m0.show(question) for question in questions]
     for one in shown:
-        assert one["opening"] == "not opened" and one["canary"] is None and one["family"] == FAMILY, one
+        assert one["opening"] == "not opened" and one["canary"] is None, one
         assert one.keys() == shown[0].keys()
     return questions
 
@@ -121,54 +118,11 @@ def reveal(cluster, questions):
         assert member.show(questions[0])["canary"] == truth_of(0)
 
 
-def close_family(cluster, questions):
-    m0, m1 = cluster.members[0].directory, cluster.members[1].directory
-    refused(cluster, "no such family", "family", m0, "bees")
-    refused(cluster, "only the member that asked its first question", "family", m1, FAMILY, "--close")
-    refused(cluster, "the family is open", "certificate", m0, "--family", FAMILY, "-o", os.path.join(cluster.directory, "no.cert"))
-    assert "open: nothing is learnt" in cluster.run("family", m1, FAMILY)
-    shown = cluster.run("family", m0, FAMILY, "--close")
-    assert "SKILL" in shown and "canary: bunting" in shown and "Not measured" in shown, shown
-    refused(cluster, "already closed", "family", m0, FAMILY, "--close")
-    more = ["--title", "One more", "--hypotheses", "bunting,grosbeak", "--mode", "panel", "--family", FAMILY]
-    refused(cluster, "already closed: choose another name", "ask", m0, *more)
-    refused(cluster, "belongs to the member that asked", "ask", m1, *more)
-    cluster.settle()
-    families = [json.loads(cluster.run("family", m.directory, FAMILY, "--json")) for m in cluster.members]
-    assert all(family == families[0] for family in families), families
-    family = families[0]
-    assert family["status"] == "closed" and family["finality"] == "final" and family["canaries"] == CANARIES, family
-    assert family["version"] == 2
-    assert family["total"] == PICTURES and family["answers"] == 4 * PICTURES and family["leaf"] > 0, family
-    assert [row["question"] for row in family["questions"]] == questions
-    assert [row["label"] for row in family["questions"]] == [truth_of(p) for p in range(PICTURES)], family
-    assert f"In the family {FAMILY}, which says {truth_of(0)}:" in cluster.run("show", m1, questions[0])
-    skills = [member["skill"] for member in family["members"]]
-    assert min(skills[:LIAR]) > 0 > skills[LIAR], skills
-    return family
-
-
-def certify(cluster, family):
-    """The calibration, checked from the genesis alone."""
-    file = os.path.join(cluster.directory, "family.cert")
-    cluster.run("certificate", cluster.members[2].directory, "--family", FAMILY, "-o", file)
-    verified = json.loads(cluster.run("verify", file, "--genesis", cluster.genesis, "--valid-only", "--json"))
-    assert verified["family"] == FAMILY and verified["results"] == family["results"], verified
-    assert [m["skill"] for m in verified["skills"]] == [m["skill"] for m in family["members"]]
-    refused(cluster, "NOT AS ASKED", "verify", file, "--genesis", cluster.genesis, "--expect", "bunting", expect=3)
-    with open(file) as certificate:
-        text = certificate.read()
-    at = text.index("belief ") + 60
-    with open(file, "w") as certificate:
-        certificate.write(text[:at] + ("B" if text[at] == "A" else "A") + text[at + 1:])
-    cluster.run("verify", file, "--genesis", cluster.genesis, expect=1)
-
-
 def omission(cluster):
     """A canary that is never revealed counts for nobody, and shows."""
     m1 = cluster.members[1]
     before = members_of(cluster)[1]["questions"]
-    question = cluster.run("ask", m1.directory, "--title", "Never told", "--hypotheses", "a,b", "--evidence", "same", "--canary", "a").strip()
+    question = cluster.run("ask", m1.directory, "--title", "Never told", "--hypotheses", "a,b", "--evidence", "own", "--canary", "a").strip()
     cluster.run("close", m1.directory, question)
     cluster.settle()
     for asked in range(4):
@@ -201,12 +155,10 @@ def reputations(cluster):
     return reputation
 
 
-def look_into_the_ledger(cluster, family):
+def look_into_the_ledger(cluster):
     stopped = cluster.members[LIAR]
     stopped.kill()
-    printed = cluster.run("log", stopped.directory)
-    assert f"calibration of the family {FAMILY}: " in printed and "verdict" in printed
-    assert "close family" in cluster.run("log", stopped.directory, "--height", str(family["height"]))
+    assert "verdict" in cluster.run("log", stopped.directory)
     lane = cluster.run("log", stopped.directory, "--member", "0")
     assert "reveal" in lane and "a canary, hypothesis" in lane and "an ordinary question" in lane
     asks = [line for line in lane.splitlines() if "What is on picture" in line]
@@ -220,13 +172,10 @@ def main():
         questions = ask_pictures(cluster)
         tell_all(cluster, questions)
         reveal(cluster, questions)
-        family = close_family(cluster, questions)
-        certify(cluster, family)
         omission(cluster)
         reputation = reputations(cluster)
-        look_into_the_ledger(cluster, family)
-        decided = sum(row["decided"] for row in family["questions"])
-        print(f"{PICTURES} labels the same on all members, {decided} decided; reputations {reputation}")
+        look_into_the_ledger(cluster)
+        print(f"reputations {reputation}")
 
 
 main()

@@ -224,7 +224,7 @@ def check_whole_story_kept():
         check_firewall(said)
         check_said(said, "REFUSED forged-digits.cert: its rows are not", "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1", "198.51.100.77 203.0.113.9 login-harbor.example",
                    "REFUSED shortened.cert", "$ credimus report alone/m0 192.0.2.91 1 reported", "$ credimus unban alone/m0 192.0.2.91",
-                   "decided: malicious", "members would have to lie", "PROVEN m0", "from 1 to 0",
+                   "decided: malicious", "allows for any 2 of the 8 members", "PROVEN m0", "from 1 to 0",
                    "provisional: decided", "Missing: m0, m7.", "the verdict is final at all 8 members", "OK Is 198.51.100.77",
                    "REFUSED forged.cert", "9000 (lies), 21.4", "the group's answer is 21.", "of them had said instead, it would be 21.", NEXT)
         try_commands(said)

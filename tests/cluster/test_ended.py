@@ -4,6 +4,7 @@ import json
 import pathlib
 import signal
 
+import encoded
 import roster
 from cluster import Cluster, Member, Refused
 from growth import INTERVAL, until_height
@@ -15,15 +16,16 @@ FILLERS = 400
 def end_a_question_and_a_family(cluster: Cluster) -> str:
     asker = cluster.members[0]
     threat = asker.ask(**THREAT)
-    label = asker.ask(title="picture", hypotheses=["a", "b"], mode="panel", family="birds")
+    encoded.ask_panel(asker, "picture", "birds")
+    label = asker.get("/v1/families/birds")["questions"][0]["question"]
     cluster.settle()
     for member in cluster.members:
         member.tell_lines([{"question": label, "observation": "look", "llr": 2}], "committed")
     for member in cluster.members[:3]:
         member.tell_lines([{"question": threat, "observation": "seen", "llr": 2}], "committed")
     asker.post("/v1/families/birds/close", None)
-    for question in (threat, label):
-        asker.post(f"/v1/questions/{question}/reveal", None)
+    asker.post(f"/v1/questions/{threat}/reveal", None)
+    encoded.reveal_panel(asker, label)
     cluster.settle()
     return threat
 
@@ -136,7 +138,7 @@ def check_retention(cluster: Cluster, threat: str) -> None:
     assert member.get("/v1/questions?limit=1")["total"] == member.status()["questions"]
 
 
-small = Cluster(4)
+small = Cluster(4, rules=12)  # the last that take a family
 for genesis in pathlib.Path(small.directory).glob("**/genesis.json"):
     genesis.write_text(json.dumps({**json.loads(genesis.read_text()), "state_bytes_max": 1 << 20}))
 with small as group:

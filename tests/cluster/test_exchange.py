@@ -94,9 +94,9 @@ def check_imports(cluster):
     unknown = credimus(cluster, "import", m0, BUNDLE, "--format", "stix")
     assert unknown.returncode == 1 and "--ask" in unknown.stderr and "bundle.json:25" in unknown.stderr, unknown.stderr
     # All will import this one file, and it shall count once: nothing comes to be decided.
-    done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--ask", "--mode", "panel", "--ack", "committed"))
+    done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--ask", "--rho", "1", "--ack", "committed"))
     assert items(cluster) == (6, 2), items(cluster)
-    again = done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--ask", "--mode", "panel", "--ack", "committed"))
+    again = done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--ask", "--rho", "1", "--ack", "committed"))
     assert items(cluster) == (6, 2), again
     # With another model the same reports say something else, which replaces what they said.
     done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--model", MODEL, "--ack", "committed"))
@@ -105,7 +105,7 @@ def check_imports(cluster):
         done(credimus(cluster, "import", directory, BUNDLE, "--format", "stix", "--model", MODEL, "--ack", "final"))
     assert items(cluster) == (24, 2), items(cluster)
     # MISP has other ids for the same two domains.
-    done(credimus(cluster, "import", m0, SIGHTINGS, "--format", "misp", "--ask", "--mode", "panel", "--ack", "final"))
+    done(credimus(cluster, "import", m0, SIGHTINGS, "--format", "misp", "--ask", "--rho", "1", "--ack", "final"))
     assert items(cluster) == (27, 2), items(cluster)
 
 

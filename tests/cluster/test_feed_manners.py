@@ -242,7 +242,7 @@ def importing_again_brings_back_what_a_ledger_took_along(user: Importer) -> None
     server = Taxii()
     server.add(indicator("fed.lost.example"))
     user.run(*server.options, items=1)
-    kinds = {"topic": ("--ask",), "pool": ("--ask", "--rho", "0.5"), "panel": ("--ask", "--mode", "panel")}
+    kinds = {"topic": ("--ask",), "pool": ("--ask", "--rho", "0.5")}
 
     def file(kind: str, revoked: bool, *names: str) -> str:
         stays = [indicator(f"{name}.{kind}.example") for name in names]

@@ -11,7 +11,7 @@ import sys
 from cluster import Cluster, Member, free_base_port
 from roster import handed_over, in_epoch, log_of, propose, settled
 
-PANEL = {"title": "Is it raining?", "hypotheses": ["yes", "no"], "mode": "panel", "decide_at": 1000, "window": 600}
+NUMBER = {"title": "How much rain?", "mode": "number", "tolerance": 1, "standing": True, "window": 600}
 
 
 def quorum_of(cluster: Cluster) -> list[Member]:
@@ -47,7 +47,7 @@ def add(cluster: Cluster) -> Member:
 
 def tell(members: list[Member], question: str, observation: str) -> None:
     for member in members:
-        member.tell_lines([{"question": question, "observation": observation, "llr": "1"}], ack="committed")
+        member.tell_lines([{"question": question, "observation": observation, "value": "1"}], ack="committed")
 
 
 def verifies(cluster: Cluster, member: Member, question: str, *options: str) -> dict:
@@ -82,7 +82,7 @@ def main() -> None:
     is_long = len(sys.argv) > 1
     with Cluster(4, vacant=4 if is_long else 0, rules=4 if is_long else None) as cluster:
         first = cluster.members[0]
-        question = first.post("/v1/questions?ack=final", PANEL)["question"]
+        question = first.post("/v1/questions?ack=final", NUMBER)["question"]
         cluster.settle()
         tell(cluster.members, question, "sealed before")
         tell(cluster.members[:2], question, "open meanwhile")
@@ -97,7 +97,7 @@ def main() -> None:
 
         restart(cluster, newest)
         restart(cluster, first)
-        newest.tell_lines([{"question": question, "observation": "after", "llr": "1"}], ack="final")
+        newest.tell_lines([{"question": question, "observation": "after", "value": "1"}], ack="final")
         settled(cluster, cluster.members)
         roster, last = os.path.join(cluster.directory, "roster"), f"m{size - 1}"
         cluster.run("roster", "save", newest.directory, "-o", roster)

@@ -4,6 +4,7 @@ executed, and the question goes on saying so: on the command line, in the API, a
 import json
 from collections.abc import Callable
 
+import encoded
 from cluster import Cluster, Member, Refused
 
 
@@ -75,7 +76,8 @@ def check_late(cluster: Cluster, member: Member, question: str) -> None:
 def check_panel(cluster: Cluster) -> None:
     """Reports that wait are told apart from none, and from those that came to nothing."""
     first, second, third, _ = cluster.members
-    question = first.ask(title="did it fire?", hypotheses=["yes", "no"], mode="panel", window=3)
+    encoded.ask_panel(first, "did it fire?", window_s=3)
+    question = first.get("/v1/questions")["questions"][0]["question"]
     cluster.settle()
     tell(first, question, "the alarm of 3:15")
     tell(second, question, "the alarm of 3:15")
@@ -102,6 +104,7 @@ def main() -> None:
         start(cluster, [alone])
         check_notes(cluster, alone, question)
         cluster.wait_until(lambda: check_late(cluster, alone, question) is None, "what was told is read back")
+    with Cluster(4, rules=12) as cluster:
         check_panel(cluster)
     print("late evidence is answered by the reason, and shown beside its question")
 

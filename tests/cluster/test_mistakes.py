@@ -116,7 +116,7 @@ OTHERS = [
     ("completion fish", 2, "use bash or zsh"),
     ("demo --keep empty", 1, "does not exist yet"),
     ("sim --script nowhere", 1, "No such file"),
-    ("lab --attack nonsense", 2, "--attack list"),
+    ("lab --attack bias-1", 2, "has been removed; --pools"),
 ]
 # Each prints what its shell offers after the line in $1; $0 is the binary.
 COMPLETERS = {

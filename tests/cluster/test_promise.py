@@ -122,7 +122,6 @@ def senseless_terms_are_refused_by_name(cluster: Cluster) -> None:
         "--min-margin=1",
         "--min-support=2",
         "--window=1m",
-        "--family=f",
         "--standing",
         "--lifetime=1d",
     ):
@@ -177,10 +176,9 @@ def a_shared_question_takes_imports_and_a_canary_scores(cluster: Cluster) -> Non
     assert PROMISE in verify(cluster, canary).stdout and cluster.members[0].show(canary)["canary"] == "yes"
 
 
-def the_older_modes_say_what_they_do_not_withstand(cluster: Cluster) -> None:
-    for evidence, flaw in (("own", "can block a verdict"), ("same", "small lies add up")):
-        said = run(cluster, "ask", "--title", "t", "--hypotheses", "a,b", "--evidence", evidence).stderr
-        assert flaw in said and said.count("\n") == 1, said
+def a_pool_says_what_it_does_not_withstand(cluster: Cluster) -> None:
+    said = run(cluster, "ask", "--title", "t", "--hypotheses", "a,b", "--evidence", "own").stderr
+    assert "can block a verdict" in said and said.count("\n") == 1, said
     question = ask(cluster, "Did one member decide?", "--evidence", "own", "--cap", "20", "--min-margin", "1")
     tell(cluster, question, 0.1, -0.1, 30)
     assert "--allow-unpromised" in verify(cluster, question, "--expect", "yes", expect=3).stderr
@@ -252,7 +250,7 @@ def main() -> None:
             an_open_question_says_if_independence_would_decide_it,
             senseless_terms_are_refused_by_name,
             a_shared_question_takes_imports_and_a_canary_scores,
-            the_older_modes_say_what_they_do_not_withstand,
+            a_pool_says_what_it_does_not_withstand,
         ):
             story(cluster)
     with Cluster(10, engine="native") as cluster:  # it takes hundreds of blocks

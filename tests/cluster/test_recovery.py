@@ -38,8 +38,7 @@ KINDS: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
     "decided": ({**THREAT, "subject": "old.example"}, {"llr": "3"}),
     "closed": ({**YES_OR_NO, "decide_at": 40000}, {"llr": "0.1"}),
     "standing": ({**THREAT, "subject": "standing.example", "standing": True}, {"llr": "3"}),
-    "panel": ({"hypotheses": ["a", "b", "c"], "mode": "panel"}, {"loglik": [0, -9, -9]}),
-    "label": ({"hypotheses": ["a", "b"], "mode": "panel", "family": "birds"}, {"llr": "9"}),
+    "default": ({"hypotheses": ["a", "b", "c"]}, {"loglik": [0, -9, -9]}),
     "canary": ({**YES_OR_NO, "canary": "yes"}, {"llr": "3"}),
     "number": ({"mode": "number", "decimals": 1, "tolerance": "0.5", "unit": "m", "standing": True}, {"value": "3.1"}),
 }
@@ -93,10 +92,9 @@ def adopt(cluster: Cluster, topics: dict[str, Any]) -> None:
 
 
 def forget_some(cluster: Cluster) -> dict[str, str]:
-    """A question, a family and the rounds of a jury and a series, all of which then leave the state."""
+    """A question and the rounds of a jury and a series, all of which then leave the state."""
     asker = cluster.members[1]
-    gone = {"question": asker.ask(title="Forgotten", subject="forgotten.example", **THREAT),
-            "label": asker.ask(title="A dodo", hypotheses=["a", "b"], mode="panel", family="dodos")}
+    gone = {"question": asker.ask(title="Forgotten", subject="forgotten.example", **THREAT)}
     topics = {"panel": {**TOPICS["review"], "secret": False}, "tide": TOPICS["sea"]}
     topics["models"] = {"kind": "jury", "one_in": 20}
     adopt(cluster, topics)
@@ -106,7 +104,6 @@ def forget_some(cluster: Cluster) -> dict[str, str]:
     tell_all(cluster, {"topic": "panel", "subject": "bygone-case", "vote": "pass"})
     tell_all(cluster, {"topic": "tide", "subject": "bygone-ebb", "value": "2.5", "observed_at": READ_AT})
     cluster.settle()
-    asker.post("/v1/families/dodos/close", None)
     for question in gone.values():
         asker.post(f"/v1/questions/{question}/reveal", None)
     gone |= {one["topic"]: one["question"] for one in asker.get("/v1/questions?text=bygone")["questions"]}
@@ -135,9 +132,7 @@ def populate(cluster: Cluster) -> Group:
     questions["series"] = asker.get("/v1/questions?text=waves")["questions"][0]["question"]
     cluster.settle()
     asker.post("/v1/close?ack=committed", {"question": questions["closed"]})
-    cluster.wait_until(lambda: asker.show(questions["label"])["status"] != "open", "the label is decided")
     asker.post(f"/v1/questions/{questions['canary']}/reveal", None)
-    asker.post("/v1/families/birds/close", None)
     cluster.settle()
     return Group(cluster, questions, forgotten)
 
@@ -236,7 +231,6 @@ def acknowledge_during_a_halt(group: Group, first: Member) -> None:
     first.post("/v1/retract", {"question": group.questions["standing"], "observation": "first"})
     first.post("/v1/close", {"question": group.questions["unfinished"]})
     first.post(f"/v1/questions/{group.questions['decided']}/reveal?ack=local", None)
-    first.post("/v1/families/fish/close?ack=local", None)
     first.post("/v1/topics/late/proposals?ack=local", {})
 
 
@@ -249,7 +243,6 @@ def halted_items_have_arrived(group: Group, first: Member) -> None:
     assert first.show(group.questions["standing"])["contributors"] == 3
     assert first.show(group.questions["unfinished"])["status"] == "undecided"
     assert first.show(group.questions["decided"])["opening"] == "ordinary"
-    assert first.get("/v1/families/fish")["status"] == "closed"
     assert "late" in json.dumps(first.get("/v1/topics"))
 
 
@@ -272,7 +265,6 @@ def refound(group: Group, member: Member) -> list[str]:
     cluster, successor = group.cluster, group.path("successor")
     first = cluster.members[0]
     group.questions["unfinished"] = first.ask(title="An unfinished question", **YES_OR_NO)
-    first.ask(title="A fish", hypotheses=["a", "b"], mode="panel", family="fish")
     cluster.settle()
     before = {question: impersonal(first.show(question)) for question in group.questions.values()}
     for other in cluster.members[1:]:
@@ -351,11 +343,11 @@ def verdicts(beliefs: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 def reads(group: Group, member: Member, keeps_history: bool) -> dict[str, Any]:
-    paths = ["/v1/families", "/v1/families/birds", "/v1/families/dodos", "/v1/topics", "/v1/proofs"]
+    paths = ["/v1/topics", "/v1/proofs"]
     paths += [f"/v1/topics/threats/{what}" for what in ("list", "lookup?subject=listed.example")]
     paths += [f"/v1/questions/{question}?read=final" for question in group.questions.values()]
     claims = [f"/v1/certificates/{question}" for question in (*group.questions.values(), *group.forgotten.values())]
-    claims += ["/v1/topics/threats/certificate", "/v1/certificates/families/birds", "/v1/certificates/families/dodos"]
+    claims += ["/v1/topics/threats/certificate"]
     if keeps_history:
         paths += [f"/v1/questions/{question}/evidence" for question in group.questions.values()]
     found = {path: impersonal(member.get(path)) for path in paths}

@@ -16,20 +16,6 @@ def causes(member: Member) -> list[str]:
     return [cause["cause"] for cause in member.status()["causes"]]
 
 
-def the_refusal_of_one_family_too_many_names_the_limit(rules: int, room_for: int) -> None:
-    asks = [{"title": "?", "hypotheses": ["a", "b"], "mode": "panel", "family": f"f{i}"} for i in range(room_for + 1)]
-    with Cluster(4, rules=rules) as cluster:
-        first = cluster.members[0]
-        for start in range(0, room_for, 512):
-            first.post("/v1/questions?ack=committed", asks[start : start + 512])
-        said = ""
-        try:
-            first.ask(**asks[-1])
-        except Refused as refused:
-            said = refused.body
-        assert "4096 families" in said, said
-
-
 def a_forgotten_verdict_is_still_shown_and_certified(cluster: Cluster) -> None:
     first = cluster.members[0]
     asked = [{"title": f"Question {number}", "hypotheses": ["a", "b"], "mode": "pool"} for number in range(400)]
@@ -93,5 +79,3 @@ with small as group:
     a_forgotten_verdict_is_still_shown_and_certified(group)
     what_does_not_fit_is_refused_to_its_sender(group)
     a_quorum_raises_the_budget_to_what_its_machines_hold(group)
-the_refusal_of_one_family_too_many_names_the_limit(rules=5, room_for=2048)
-the_refusal_of_one_family_too_many_names_the_limit(rules=4, room_for=4096)

@@ -8,7 +8,7 @@ from cluster import Cluster
 
 LIAR = 3
 POOL = ("--hypotheses", "yes,no", "--evidence", "own")
-PANEL = ("--hypotheses", "yes,no", "--evidence", "same")
+NUMBER = ("--tolerance", "0.5")
 
 
 def ask(cluster: Cluster, *options: str) -> tuple[str, str]:
@@ -40,14 +40,14 @@ def lacks(belief: dict[str, Any]) -> list[str]:
 
 
 def support_decides_where_a_liar_blocks_the_margin(cluster: Cluster) -> None:
-    for options, reports in ((PANEL, ("8", "-50")), (("--tolerance", "0.5"), ("21.0", "80.0", "value"))):
-        assert lacks(tell(cluster, ask(cluster, *options)[0], *reports)) == ["margin"]
-        question, _ = ask(cluster, *options, "--min-support", "3", "--min-margin", "2")
-        assert lacks(tell(cluster, question, *reports)) == ["margin", "support"]
-        question, warning = ask(cluster, *options, "--min-support", "2")
-        belief = tell(cluster, question, *reports)
-        assert (warning, belief["status"], belief["support"], belief["flip_margin"]) == ("", "decided", 2, 1), belief
-        assert "This holds even if any one member's reports are thrown out." in show(cluster, question)
+    reports = ("21.0", "80.0", "value")
+    assert lacks(tell(cluster, ask(cluster, *NUMBER)[0], *reports)) == ["margin"]
+    question, _ = ask(cluster, *NUMBER, "--min-support", "3", "--min-margin", "2")
+    assert lacks(tell(cluster, question, *reports)) == ["margin", "support"]
+    question, warning = ask(cluster, *NUMBER, "--min-support", "2")
+    belief = tell(cluster, question, *reports)
+    assert (warning, belief["status"], belief["support"], belief["flip_margin"]) == ("", "decided", 2, 1), belief
+    assert "This holds even if any one member's reports are thrown out." in show(cluster, question)
 
 
 def a_loaded_prior_is_shown_and_decides_nothing(cluster: Cluster) -> None:
@@ -66,7 +66,7 @@ def hopeless_terms_get_advice_that_works(cluster: Cluster) -> None:
     for kind, terms in ((POOL, {"--rho": "0.5"}), (POOL, {"--cap": "0.1"}), (POOL, {"--min-support": "9"}),
                         (POOL, {"--min-margin": "3"}),
                         (POOL, {"--prior": "0.99999,0.00001", "--cap": "1", "--min-margin": "3"}),
-                        (PANEL, {"--min-margin": "3", "--min-support": "5"})):
+                        (POOL, {"--min-margin": "3", "--min-support": "5"})):
         question, warning = ask(cluster, *kind, *sum(terms.items(), ()))
         assert "nothing can ever be decided" in warning, (terms, warning)
         assert tell(cluster, question, "50", "50")["status"] == "open", terms
@@ -74,22 +74,21 @@ def hopeless_terms_get_advice_that_works(cluster: Cluster) -> None:
         advised = terms | {f"--{name}": value for name, value in advice}
         question, warning = ask(cluster, *kind, *sum(advised.items(), ()))
         assert warning == "" and tell(cluster, question, "50", "50")["status"] == "decided", (advised, warning)
-    assert "rho has no effect" in ask(cluster, *PANEL, "--rho", "0.2")[1]
     assert "window has no effect" in ask(cluster, *POOL, "--window", "5m")[1]
 
 
 def an_open_question_gets_its_support_when_the_group_moves(cluster: Cluster) -> None:
     early = ("--title", "Early", *POOL, "--min-support", "2")
     assert "rules 5" in cluster.run("ask", cluster.members[0].directory, *early, expect=1)
-    question, _ = ask(cluster, *PANEL, "--standing", "--cap", "1.75")
+    question, _ = ask(cluster, *POOL, "--standing", "--cap", "4.75")
     before = tell(cluster, question, "9", "9")
-    assert before["support"] is None and before["terms"]["cap"] == 1.75, before
+    assert before["support"] is None and before["terms"]["cap"] == 4.75, before
     for member in cluster.members[:3]:
         cluster.run("member", "propose", member.directory, "rules", "5")
     cluster.wait_until(lambda: all(m.status()["epoch"] == 1 for m in cluster.members), "the group has moved")
     ask(cluster, *POOL, "--min-support", "2")
     after = json.loads(show(cluster, question, "--json"))
-    assert (after["status"], after["support"], after["terms"]) == ("decided", 2, before["terms"]), after
+    assert (after["status"], after["support"], after["terms"]) == ("decided", 3, before["terms"]), after
 
 
 if __name__ == "__main__":

@@ -10,9 +10,8 @@ from group import open_question
 ANSWERS = {"hypotheses": ["a", "b", "c"], "decide_at": 1000}
 QUESTIONS = [
     {"title": "pool", "mode": "pool", "cap": 5, "rho": "0.2", "prior": ["0.5", "0.3", "0.2"], **ANSWERS},
-    {"title": "panel", "mode": "panel", **ANSWERS},
+    {"title": "default", **ANSWERS},
     {"title": "number", "mode": "number", "decimals": 3, "tolerance": "0.001"},
-    *({"title": f"picture {i}", "mode": "panel", "family": "birds", **ANSWERS} for i in range(12)),
 ]
 # Endings of the fields that depend on the group's identity, or say when something happened.
 CIRCUMSTANCES = ("question", "height", "_at", "time", "_us", "signed", "signers", "finality", "leaf", "results")
@@ -27,8 +26,7 @@ def belief(answer: object) -> object:
 def evidence(question: dict, chance: random.Random) -> list[dict]:
     if "tolerance" in question:
         return [{"observation": "answer", "value": f"{chance.uniform(0, 100):.3f}"}]
-    looks = range(1 if "family" in question else 5)
-    return [{"observation": f"look {i}", "loglik": [f"{chance.uniform(-4, 0):.9f}" for _ in "abc"]} for i in looks]
+    return [{"observation": f"look {i}", "loglik": [f"{chance.uniform(-4, 0):.9f}" for _ in "abc"]} for i in range(5)]
 
 
 def beliefs(engine: str, seed: float) -> list:
@@ -44,9 +42,7 @@ def beliefs(engine: str, seed: float) -> list:
         cluster.settle()
         shown = [first.show(key) for key in asked]
         assert all(answer["items"] >= 4 for answer in shown), shown
-        cluster.run("family", first.directory, "birds", "--close")
-        cluster.settle()
-        return [belief(answer) for answer in (*shown, *map(first.show, asked), first.get("/v1/families/birds"))]
+        return [belief(answer) for answer in shown]
 
 
 def main() -> None:

@@ -5,6 +5,7 @@ foreach version : ['1194b5d', 'f57490f', 'c648508']
 endforeach
 compat_tests = {
   '930d401': files('test_stored_rules_4.py', '930d401.tar.xz'),
+  'panels': files('test_stored_panels.py', 'panels-2b61c29a.tar.xz'),
   'first pools': files('test_first_pools.py'),
 }
 foreach name, arguments : compat_tests

@@ -39,7 +39,7 @@ def simulations_print_the_same() -> None:
 def report(cluster: Cluster, members: list[Member], day: str) -> None:
     """A block list from each, and one question of each mode."""
     yes_or_no = {"hypotheses": ["yes", "no"]}
-    questions = [members[0].ask(title=f"{mode} on {day}?", mode=mode, **yes_or_no) for mode in ("pool", "panel")]
+    questions = [members[0].ask(title=f"{mode} on {day}?", mode=mode, **yes_or_no) for mode in ("pool", "median")]
     cluster.settle()
     for member in members:
         names = "".join(f"{day}-{i}.example\n" for i in range(member.number * 100, SUBJECTS))

@@ -15,7 +15,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 
 with Cluster(4) as cluster:
     member = cluster.members[0]
-    question = member.ask(title="Rain?", hypotheses=["yes", "no"], mode="panel", family="phishing")
+    question = member.ask(title="Rain?", hypotheses=["yes", "no"], mode="pool")
     adopt(cluster, "pumps")
     seal(cluster, "pumps", subjects("q", 4))
     answer(cluster, "pumps", subjects("q", 2))

@@ -13,7 +13,7 @@ MEDIAN = {
     "kind": 1, "title": "Lit?", "hypotheses": ["yes", "no"], "mode": 4, "prior": [0, 0], "cap": 0, "rho": 0,
     "decide_at": LN_99, "min_margin": 0, "window_us": 0, "deadline_us": 0, "commitment": bytes(32), "family": None,
 }  # fmt: skip
-PANEL = {"mode": 0, "cap": 2 * 10**9, "window_us": HOUR_US}
+POOL = {"mode": 1, "cap": 2 * 10**9, "window_us": HOUR_US}
 PLAIN = [None, 0, None]
 
 
@@ -45,7 +45,7 @@ with Cluster(4) as cluster:
         (ask(mode=5), {"independent": True}),
         (ask(about=[["Shop.EXAMPLE.", 0], 0, None]), {"subject": "shop.example", "owned": True}),
         (ask(deadline_us=HOUR_US, about=PLAIN, min_support=0, waits=1), {"wait_for_all": True}),
-        (ask(**PANEL, about=PLAIN, min_support=2), {"mode": "panel", "min_support": 2}),
+        (ask(**POOL, about=PLAIN, min_support=2), {"mode": "pool", "cap": 2, "min_support": 2}),
     ]:
         asked = writer.post(body)
         assert not asked["exists"] and writer.post(body)["exists"], same
@@ -59,6 +59,8 @@ with Cluster(4) as cluster:
         (ask(about=[["a.example", 1], 0, None]), "round: "),
         (ask(deadline_us=2**64 - 1), "deadline"),
         (ask(cap=1), "take no cap"),
+        (ask(**POOL | {"mode": 0}), "mode panel has been removed; "),
+        (ask(**POOL, family="birds"), "family has been removed; "),
         (ask(title=" "), "blank"),
         (ask(title="a") + ask(title="b"), "one encoded ask"),
         (encoded.tell(asked["question"], "a", [1]), "kind 1, not 2"),
@@ -73,4 +75,4 @@ with Cluster(4) as cluster:
 with Cluster(4, rules=7) as cluster:
     writer = Client(cluster, "write")
     assert "credimus member propose DIR rules 8" in writer.refusal(ask())
-    assert not writer.post(ask(**PANEL))["exists"]
+    assert not writer.post(ask(**POOL))["exists"]

@@ -100,7 +100,7 @@ class Client(unittest.TestCase):
         self.assertEqual([said.observation for said in first.evidence(question)], [item.observation for item in items])
 
     def test_a_closed_question_is_found_and_takes_nothing(self) -> None:
-        question = first.ask("R&D + 100% é?", ["a", "b"], evidence="same", window=timedelta(hours=2))
+        question = first.ask("R&D + 100% é?", ["a", "b"], evidence="own", deadline=timedelta(hours=2))
         first.close_question(question)
         found = first.questions("r&d + 100% é", status="undecided", mine=True, newest_first=True)
         self.assertEqual([belief.question for belief in found], [question])
@@ -121,7 +121,9 @@ class Client(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "config.json", Member, cluster.directory)
         self.assertRaisesRegex(ValueError, "token_file", Member, cluster.members[0].directory, token="m0/token")
         self.assertRaisesRegex(TypeError, "a list", first.ask, "?", "yes,no", evidence="own")
-        self.assertRaisesRegex(ValueError, "same", first.ask, "?", ["yes", "no"], evidence="mine")
+        self.assertRaisesRegex(ValueError, '"own"', first.ask, "?", ["yes", "no"], evidence="mine")
+        self.assertRaisesRegex(ValueError, "removed; leave it out", first.ask, "?", ["yes", "no"], evidence="same")
+        self.assertRaisesRegex(Refused, "removed; spot-check", first.ask, "?", ["a", "b"], evidence="own", family="f")
         self.assertRaisesRegex(ValueError, "independent", first.ask, "?", ["a", "b"], evidence="own", independent=True)
         self.assertRaisesRegex(Refused, "member propose DIR rules 8", first.ask, "?", ["yes", "no"])
         self.assertRaisesRegex(ValueError, "not a number", first.ask, "?", tolerance="0,5")

@@ -29,7 +29,6 @@ enum {
     OPTION_WINDOW,
     OPTION_DEADLINE,
     OPTION_CANARY,
-    OPTION_FAMILY,
     OPTION_ABOUT,
     OPTION_OWNED,
     OPTION_STANDING,
@@ -48,31 +47,26 @@ static const struct option_spec options[] = {
      0},
     {"prior", "P,...", "their probabilities before any evidence (default: equal)", 0},
     {"independent", NULL, "the members' evidence is independent, so add it up; this decides sooner", 0},
-    {"evidence", "same|own",
-     "use an older mode, whose error has no bound: members judge the same thing, or each bring their own evidence",
+    {"evidence", "own",
+     "ask a pool, which adds up each member's own evidence: it can stay open, but its error has no bound", 0},
+    {"mode", "MODE", "as `show` names it: median (default), independent, pool or number", 0},
+    {"cap", "NATS", "with --evidence: the most that one member's evidence can count (default: half of --decide-at)",
      0},
-    {"mode", "MODE", "as `show` names it: median (default), independent, panel (same evidence), pool (own) or number",
-     0},
-    {"cap", "NATS",
-     "with --evidence: the most that one member's evidence can count (default 2; with own evidence, half of --decide-at)",
-     0},
-    {"rho", "SHARE", "with own evidence: how much the members' sources overlap, 0 to 1 (default 0)", 0},
+    {"rho", "SHARE", "with --evidence: how much the members' sources overlap, 0 to 1 (default 0)", 0},
     {"decide-at", "NATS", "the lead needed for a decision (default 4.595, or 99 to 1)", 0},
     {"min-margin", "M",
-     "with --evidence: the margin needed for a decision (default: more than a third of the members; with own evidence, a sixth)",
+     "the margin needed for a decision (default: a sixth of the members with --evidence, and more than a third with --tolerance)",
      0},
     {"min-support", "N",
      "with --evidence: decide once the answer holds without the reports of any N - 1 members; the default margin then does not apply",
      0},
     {"wait-for-all", NULL,
      "decide only when every member has reported, or with a quorum at the deadline, which then defaults to 1h", 0},
-    {"window", "TIME", "with the same evidence: how long an observation stays open (default 1h)", 0},
+    {"window", "TIME", "with --tolerance: how long an observation stays open (default 1h)", 0},
     {"deadline", "TIME",
      "close the question after this long, decided or not, like 2h (default: never; without an owner, 1d)", 0},
     {"canary", "HYPOTHESIS", "test the members: the answer you know to be true, kept secret until `credimus reveal`",
      0},
-    {"family", "NAME",
-     "with the same evidence: add it to a set of similar questions, from which each member's skill is learnt", 0},
     {"about", "THING",
      "its subject, such as a domain, address or file hash; all who ask the same about it share one question", 0},
     {"owned", NULL, "with --about: its first asker can close it, and asking after its end starts a new round", 0},
@@ -89,10 +83,8 @@ static const struct option_spec options[] = {
 /* Maps --evidence to the fusion mode. Members before rules 8 demand a mode, so even the default is named. */
 static const char *ask_mode_of(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_TOLERANCE)) return "number";
-    const char *evidence = option_text(invocation, OPTION_EVIDENCE, NULL);
     if (option_given(invocation, OPTION_INDEPENDENT)) return "independent";
-    if (evidence == NULL) return option_text(invocation, OPTION_MODE, "median");
-    return strcmp(evidence, "own") == 0 ? "pool" : "panel";
+    return option_given(invocation, OPTION_EVIDENCE) ? "pool" : option_text(invocation, OPTION_MODE, "median");
 }
 
 /* 0.25 has two. */
@@ -118,7 +110,6 @@ static json_t *question_of(const struct invocation *invocation) {
         {OPTION_MIN_MARGIN, "min_margin"},
         {OPTION_MIN_SUPPORT, "min_support"},
         {OPTION_CANARY, "canary"},
-        {OPTION_FAMILY, "family"},
         {OPTION_ABOUT, "subject"},
         {OPTION_TOLERANCE, "tolerance"},
         {OPTION_UNIT, "unit"},
@@ -150,16 +141,11 @@ static void ask_print_warning(const json_t *answer) {
         (void)fprintf(stderr, "credimus ask: warning: %s\n", screen_cleaned(warning, text, sizeof text));
 }
 
-/* The older modes stay for those who use them, who should know their limit. */
 static void ask_print_caveat(const char *mode) {
-    const char *flaw =
-        strcmp(mode, "pool") == 0
-            ? "liars below a third can block a verdict, or make a wrong one while honest evidence is weak"
-        : strcmp(mode, "panel") == 0 ? "many small lies add up, and can turn the probabilities around"
-                                     : NULL;
-    if (flaw != NULL)
-        (void)fprintf(stderr, "credimus ask: note: in a %s, %s; without --evidence, the error is bounded\n", mode,
-                      flaw);
+    if (strcmp(mode, "pool") != 0) return;
+    (void)fputs(
+        "credimus ask: note: in a pool, liars below a third can block a verdict, or make a wrong one while honest evidence is weak; without --evidence, the error is bounded\n",
+        stderr);
 }
 
 /* From a half to 1, it is probably meant as a probability. */
@@ -221,9 +207,8 @@ static int ask_post(const struct invocation *invocation, const char *ack) {
 
 /* Members who report a number always observe the same thing. */
 static int check_number(const struct invocation *invocation) {
-    static const uint32_t strange[] = {OPTION_HYPOTHESES, OPTION_PRIOR,     OPTION_EVIDENCE,
-                                       OPTION_ONE_IN,     OPTION_RHO,       OPTION_CANARY,
-                                       OPTION_FAMILY,     OPTION_DECIDE_AT, OPTION_INDEPENDENT};
+    static const uint32_t strange[] = {OPTION_HYPOTHESES, OPTION_PRIOR,  OPTION_EVIDENCE,  OPTION_ONE_IN,
+                                       OPTION_RHO,        OPTION_CANARY, OPTION_DECIDE_AT, OPTION_INDEPENDENT};
     for (size_t i = 0; i < sizeof strange / sizeof strange[0]; i++)
         if (option_given(invocation, strange[i]))
             return command_misuse(invocation, "--%s can't be used with --tolerance, which asks for a number",
@@ -233,8 +218,8 @@ static int check_number(const struct invocation *invocation) {
 }
 
 static int ask_check_evidence(const struct invocation *invocation) {
-    static const char *const kinds[] = {"same", "own", NULL};
-    static const char *const modes[] = {"median", "independent", "panel", "pool", "number", NULL};
+    static const char *const kinds[] = {"own", NULL};
+    static const char *const modes[] = {"median", "independent", "pool", "number", NULL};
     const char *word = option_text(invocation, OPTION_MODE, "independent");
     if (option_given(invocation, OPTION_TOLERANCE)) return check_number(invocation);
     if (strcmp(word, "number") == 0) return command_misuse(invocation, "--mode number needs --tolerance AMOUNT");
@@ -242,7 +227,7 @@ static int ask_check_evidence(const struct invocation *invocation) {
         return command_misuse(invocation, "use either --evidence or --mode, not both");
     if (option_given(invocation, OPTION_INDEPENDENT) &&
         (option_given(invocation, OPTION_EVIDENCE) || strcmp(word, "independent") != 0))
-        return command_misuse(invocation, "use either --independent or an older mode (--evidence, --mode), not both");
+        return command_misuse(invocation, "use either --independent or another mode (--evidence, --mode), not both");
     if (option_given(invocation, OPTION_MODE)) return option_word(invocation, OPTION_MODE, modes, NULL, &word);
     return option_word(invocation, OPTION_EVIDENCE, kinds, kinds[0], &word);
 }
@@ -282,12 +267,9 @@ const struct command command_ask = {
         "A topic of questions earns its bound from answers instead: see `credimus backtest`.\n"
         "The id depends only on the question's content, so asking twice changes nothing. "
         "With --about or --one-in, no member owns the question, so none can close it.\n"
-        "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, and it counts once. "
-        "With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"
+        "A pool (--evidence own) is for a verdict that must follow changing evidence (--standing); if the members' sources overlap, add --rho 0.2.\n"
         "With --tolerance, members report a --value, and liars can't move the group's number far.\n"
-        "A canary looks like any other question until you reveal it; give each one a different title.\n"
-        "A family belongs to the member that asks its first question. "
-        "All its questions need --evidence same and the same number of hypotheses.",
+        "A canary looks like any other question until you reveal it; give each one a different title.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -194,7 +194,7 @@ static int show_all(const struct invocation *invocation, struct client *client) 
     if (invocation->json) {
         reply_print(families);
     } else if (json_array_size(families) == 0) {
-        (void)printf("No families yet. Start one with: credimus ask --family NAME\n");
+        (void)printf("No families. Only earlier releases could start one.\n");
     } else {
         (void)printf("%-*s  %-*s  %9s  %6s  %7s  %s\n", FAMILY_COLUMNS, "FAMILY", NAME_COLUMNS, "ASKED BY",
                      "QUESTIONS", "LABELS", "DECIDED", "STANDING");
@@ -238,7 +238,7 @@ static int family_run_command(const struct invocation *invocation) {
 const struct command command_family = {
     .name = "family",
     .arguments = "MEMBER_DIR [NAME]",
-    .help = "Show or close a family of questions, with its labels and members' skill",
+    .help = "Show or close a family of questions that an earlier release began",
     .more =
         "Without NAME, lists all families. "
         "Closing a family closes its open questions, and every member then computes the same labels from the answers. "

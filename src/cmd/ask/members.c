@@ -16,8 +16,6 @@
 
 enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48, CLOCK_ENTRIES_PER_LINE = 16, CLOCK_COLUMN = NAME_COLUMNS + 3 * 8 };
 
-/* Below a fifth of its threshold a detector adds no suspicion (docs/trust/belief.md, "Weight"). */
-#define RATIO_SHOWN 0.2
 /* From here on, a reputation is printed as 1.000. */
 #define REPUTATION_FULL 0.9995
 
@@ -29,18 +27,6 @@ static double members_number_of(const json_t *object, const char *name) {
 static void begin_remark(bool *is_first) {
     (void)fputs(*is_first ? "  " : "; ", stdout);
     *is_first = false;
-}
-
-static void members_print_detectors(json_t *member, bool *is_first) {
-    const char *name;
-    json_t *ratio;
-    json_object_foreach(json_object_get(member, "detectors"), name, ratio) {
-        char text[64];
-        if (json_number_value(ratio) < RATIO_SHOWN) continue;
-        begin_remark(is_first);
-        (void)printf("%s at %.0f %% of its alarm level", screen_cleaned(name, text, sizeof text),
-                     100 * json_number_value(ratio));
-    }
 }
 
 static void members_print_straying(const json_t *straying, bool *is_first) {
@@ -83,7 +69,10 @@ static void members_print_remarks(json_t *member) {
         begin_remark(&is_first);
         (void)printf("ALARM");
     }
-    members_print_detectors(member, &is_first);
+    if (members_number_of(member, "suspicion") > 0) {
+        begin_remark(&is_first);
+        (void)printf("suspicion %.3f", members_number_of(member, "suspicion"));
+    }
     members_print_reputation(member, &is_first);
     members_print_straying(json_object_get(member, "straying"), &is_first);
     if (strcmp(reply_text(member, "level", "connected"), "connected") != 0) {
@@ -100,8 +89,7 @@ static void members_print_row(json_t *member) {
     char text[512];
     const json_t *questions = json_object_get(member, "questions");
     screen_print_cell(stdout, screen_cleaned(reply_text(member, "name", "?"), text, sizeof text), NAME_COLUMNS);
-    (void)printf("  %6.3f  %10.3f  %9.3f", members_number_of(member, "weight"),
-                 members_number_of(member, "reputation"), members_number_of(member, "suspicion"));
+    (void)printf("  %6.3f  %10.3f", members_number_of(member, "weight"), members_number_of(member, "reputation"));
     (void)snprintf(text, REVEALED_BYTES, "%lld of %lld", reply_whole(questions, "opened"),
                    reply_whole(questions, "closed"));
     (void)printf("  %14s", text);
@@ -187,13 +175,12 @@ static void members_print_table(const json_t *answer) {
     (void)putchar('\n');
     if (rules >= RULES_DISSENT)
         (void)puts("The next weights don't hold on default questions.\n"
-                   "They are for panels, pools, numbers, series, and juries without an error rate.");
-    (void)printf("%-*s  %6s  %10s  %9s  %14s  %s\n", NAME_COLUMNS, "MEMBER", "WEIGHT", "REPUTATION", "SUSPICION",
-                 "REVEALED", "WHY");
+                   "They are for pools, numbers, series, and juries without an error rate.");
+    (void)printf("%-*s  %6s  %10s  %14s  %s\n", NAME_COLUMNS, "MEMBER", "WEIGHT", "REPUTATION", "REVEALED", "WHY");
     for (size_t i = 0; i < json_array_size(members); i++) members_print_row(json_array_get(members, i));
     (void)puts(
         "REPUTATION falls if a member misses a challenge, or errs on a test question whose asker knows the answer.\n"
-        "SUSPICION rises while its reports stray from the others'. Both lower its WEIGHT.\n"
+        "That lowers its WEIGHT, and so do readings that keep straying from the others' in a series.\n"
         "REVEALED says for how many of its own ended questions it has shown whether they were such tests.");
     if (rules >= RULES_WITNESSES)
         (void)puts(
@@ -238,10 +225,10 @@ static int members_run(const struct invocation *invocation) {
 const struct command command_members = {
     .name = "members",
     .arguments = "MEMBER_DIR",
-    .help = "Show each member's weight, reputation, suspicion and proofs of misbehaviour",
+    .help = "Show each member's weight, reputation and proofs of misbehaviour",
     .more =
         "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
-        "challenges and revealed canaries; suspicion from detectors that every member computes from the log.\n"
+        "challenges and revealed canaries; suspicion from readings that keep straying in a series.\n"
         "A topic of questions weighs reports by the reputations that it has learned from its answers. These come first.\n"
         "Default questions have weights of their own, in the first table, which fall as a member keeps opposing verdicts.\n"
         "A table for each jury counts the cases that each member answered, missed and contradicted.\n"

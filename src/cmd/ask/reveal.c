@@ -66,8 +66,7 @@ const struct command command_reveal = {
     .arguments = "MEMBER_DIR QUESTION",
     .help = "Reveal whether a question was a canary",
     .more = "Only the member that asked can do this, once, within a week of the verdict. "
-            "Members who answered a canary are then scored on it. "
-            "In a family, reveal canaries before closing it, or they won't inform its labels.",
+            "Members who answered a canary are then scored on it.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

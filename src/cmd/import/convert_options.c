@@ -17,7 +17,8 @@ int convert_option_seconds(const struct invocation *invocation, uint32_t option,
 }
 
 static int convert_read_terms(const struct invocation *invocation, struct import_wish *wish) {
-    static const char *const modes[] = {"panel", "pool", NULL};
+    static const char *const modes[] = {"pool", NULL};
+    const char *mode;
     for (uint32_t option = CONVERT_MODE; option <= CONVERT_LIFETIME; option++)
         if (option_given(invocation, option) && !wish->asks)
             return command_misuse(invocation, "--%s needs --ask", invocation->command->options[option].name);
@@ -30,11 +31,8 @@ static int convert_read_terms(const struct invocation *invocation, struct import
                           wish->rho_thousandths < 0 || wish->rho_thousandths > 1000))
         return command_refuse(invocation, status_name(STATUS_BAD_VALUE),
                               "--rho takes a number from 0 to 1 with at most three decimals");
-    int code = option_word(invocation, CONVERT_MODE, modes, "pool", &wish->mode);
+    int code = option_word(invocation, CONVERT_MODE, modes, "pool", &mode);
     if (code != COMMAND_DONE) return code;
-    /* Both processes of a feed read the options, and one warning is enough. */
-    if (wish->has_rho && strcmp(wish->mode, "pool") != 0 && confined_is_child())
-        (void)fprintf(stderr, "credimus %s: --rho has no effect in a panel\n", invocation->command->name);
     return convert_option_seconds(invocation, CONVERT_LIFETIME, WISH_LIFETIME_S, &wish->lifetime_s);
 }
 

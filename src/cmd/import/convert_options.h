@@ -31,7 +31,7 @@ enum {
     {"replace", NULL, "with --source: retract what the source no longer lists", 0}, \
     {"force", NULL, "retract what is no longer listed even if that is more than 95 % of it", 0}, \
     {"for", "TIME", "reports end so long after they were last listed or observed, like 14d; implies --ask", 0}, \
-    {"mode", "panel|pool", "with --ask: use panel if all members import the same feed (default pool)", 0}, \
+    {"mode", "pool", "with --ask: the mode of the questions, and the only one", 0}, \
     {"rho", "SHARE", "with --ask: how much the members' evidence overlaps, from 0 to 1 (default 0.2)", 0}, \
     {"lifetime", "TIME", "with --ask: how long evidence counts; 0 is forever (default 180d; needs rules 3)", 0}, \
     {"model", "FILE", "sensor model that weighs the reports (default: built in)", 0}, \

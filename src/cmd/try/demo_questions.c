@@ -23,7 +23,7 @@ enum { NAT_BYTES = 16 };
 #define FORGED       "forged.cert"
 
 /* The honest members' evidence in nats, by place; the liars' entries are unused. */
-static const char *const seen_by_all[DEMO_MEMBERS] = {NULL, NULL, "6.1", "5.6", "6.4", "5.9", "6.6", "5.8"};
+static const char *const seen_by_all[DEMO_MEMBERS] = {NULL, NULL, "9.1", "8.6", "9.4", "8.9", "9.6", "8.8"};
 static const char *const seen_in_the_cut[DEMO_MEMBERS] = {NULL, NULL, "3.1", "2.8", "3.4", "2.9", "3.2", NULL};
 
 /* Readings in degrees. m0 has no weight by then, so it isn't asked. */
@@ -47,9 +47,9 @@ static int ask_whole(struct demo *demo, json_t *body) {
     return demo_ask(demo, body);
 }
 
-static int story_ask(struct demo *demo, const char *title, const char *mode, const char *first, const char *second) {
+static int story_ask_pool(struct demo *demo, const char *title) {
     return ask_whole(demo,
-                     json_pack("{s:s, s:s, s:[s, s]}", "title", title, "mode", mode, "hypotheses", first, second));
+                     json_pack("{s:s, s:s, s:[s, s]}", "title", title, "mode", "pool", "hypotheses", "yes", "no"));
 }
 
 static json_t *story_words_of(const struct demo *demo, const char *observation, const char *llr) {
@@ -244,25 +244,23 @@ static bool cut_is_agreed(struct demo *demo) {
 static int explain_belief(struct demo *demo, double sum) {
     json_t *answer = demo_look_at_question(demo, READER, "final");
     bool is_true = strcmp(reply_text(answer, "outcome", ""), "malicious") == 0;
-    long long margin = reply_whole(answer, "flip_margin");
     json_decref(answer);
     if (!is_true) return demo_fail(demo, "the group should have found the page malicious, but did not");
-    if (margin < BORNE) return demo_fail(demo, "expected a margin of %d, got %lld", BORNE, margin);
     demo_say("A plain sum of these reports gives %+.1f: \"%s\". "
-             "Credimus caps how far each report can pull the answer from the middle, so shouting does not help.",
+             "Credimus totals each member's reports and leaves out the extreme totals, so shouting does not help.",
              sum, sum > 0 ? "malicious" : "benign");
-    demo_say("%lld of %u members would have to lie to change this, on top of any who already do. "
-             "Nobody can know who is honest, so every answer says how much lying it can withstand.",
-             margin, demo->genesis.members);
+    demo_say("Nobody can know who is honest, so the verdict allows for any %u of the %u members to lie.",
+             quorum_minority(demo->genesis.members), demo->genesis.members);
     return COMMAND_DONE;
 }
 
 int demo_tell_question(struct demo *demo) {
     double sum;
-    int code = story_ask(demo, FIRST_TITLE, "panel", "malicious", "benign");
+    int code = demo_ask(demo, json_pack("{s:s, s:[s, s], s:b}", "title", FIRST_TITLE, "hypotheses", "malicious",
+                                        "benign", "wait_for_all", 1));
     if (code != COMMAND_DONE) return code;
     demo_say(
-        "In a panel, all members judge the same thing. m%d asks: %s Each member reports how strongly its evidence favours yes, in nats (1 nat multiplies the odds by e). "
+        "m%d asks: %s Each member reports how strongly its evidence favours yes, in nats (1 nat multiplies the odds by e). "
         "m0 and m1 claim the opposite, as strongly as the format allows.",
         ASKER, FIRST_TITLE);
     code = story_tell_all(demo, "the page as it was found", 0, DEMO_MEMBERS, seen_by_all);
@@ -285,7 +283,7 @@ static int save_proof(struct demo *demo) {
 
 int demo_tell_fork(struct demo *demo) {
     double before = weight_of_guilty(demo, READER);
-    int code = story_ask(demo, SECOND_TITLE, "pool", "yes", "no");
+    int code = story_ask_pool(demo, SECOND_TITLE);
     if (code != COMMAND_DONE) return code;
     demo_say("m0 starts a second process with the same key and a copy of its ledger, and keeps it from giving way. "
              "Asked \"%s\", one says yes and the other no, before either can hear of the other. "
@@ -351,7 +349,7 @@ int demo_tell_partition(struct demo *demo) {
     story_signal(demo, is_cut, SIGSTOP);
     int code = demo_wait(demo, "the others agree that two are missing", cut_is_agreed);
     if (code == COMMAND_DONE) code = explain_cut(demo);
-    if (code == COMMAND_DONE) code = story_ask(demo, THIRD_TITLE, "pool", "yes", "no");
+    if (code == COMMAND_DONE) code = story_ask_pool(demo, THIRD_TITLE);
     if (code == COMMAND_DONE) code = story_tell_all(demo, "own logs", CUT_FIRST + 1, CUT_SECOND, seen_in_the_cut);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the remaining members have decided", is_decided);
     return code == COMMAND_DONE ? explain_provisional(demo) : code;

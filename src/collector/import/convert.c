@@ -71,11 +71,11 @@ uint64_t convert_scope(const struct convert *convert) {
     char text[256];
     const struct import_wish *wish = &convert->wish;
     const struct destination *destination = &convert->destination;
-    (void)snprintf(text, sizeof text, "%d %" PRIu64 " %d %s %s %" PRId64 " %s %" PRId64 " %" PRIu64,
+    (void)snprintf(text, sizeof text, "%d %" PRIu64 " %d %s %s %" PRId64 " pool %" PRId64 " %" PRIu64,
                    convert->format == SNIFFED_STIX, convert->model_digest, (int)wish->widest,
                    convert->question != NULL ? convert->question : "",
-                   destination->topic != NULL ? destination->topic : "", destination->height, wish->mode,
-                   wish->rho_thousandths, wish->lifetime_s);
+                   destination->topic != NULL ? destination->topic : "", destination->height, wish->rho_thousandths,
+                   wish->lifetime_s);
     return convert_digest(slice_of_text(text)) + wish->for_s;
 }
 

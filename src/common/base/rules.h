@@ -85,7 +85,9 @@ enum {
     RULES_STRICT_FINDING = 12, /* only the drawn cases that test a jury's bound count towards "kept" */
     RULES_LASTING_CHECKS = 12, /* a spot check outlasts new keys, checkers and successors, and can be abandoned */
 
-    RULES_TRACKS = 13, /* a topic of questions earns its verdicts from the answers of a checker */
+    RULES_TRACKS = 13,        /* a topic of questions earns its verdicts from the answers of a checker */
+    RULES_NO_PANELS = 13,     /* no new panels other than numbers, no new families, and no detectors of panels */
+    RULES_MOVE_SNAPSHOT = 13, /* the first block under new rules takes a snapshot */
 };
 
 /* Whether this release supports them. */

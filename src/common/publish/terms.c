@@ -135,13 +135,11 @@ bool terms_warning(const struct terms *terms, uint32_t hypotheses_count, enum qu
                               ret_warning);
 }
 
-/* These are accepted because they always were, and they are part of the question's id. */
+/* A window is accepted because it always was, and it is part of the question's id. */
 static const char *terms_without_effect(const struct item_ask *ask) {
     bool has_window = ask->window_us != QUESTION_WINDOW_DEFAULT_US && ask->window_us != ask->about.lifetime_us;
-    if (ask->mode == MODE_POOL && has_window) return "the window has no effect: a pool counts each report at once";
-    if (ask->mode == MODE_PANEL && ask->rho_thousandths > 0)
-        return "rho has no effect: a panel counts each observation once";
-    return NULL;
+    return ask->mode == MODE_POOL && has_window ? "the window has no effect: a pool counts each report at once"
+                                                : NULL;
 }
 
 bool terms_warning_of_ask(const struct item_ask *ask, uint32_t rules, uint32_t heads, struct refusal *ret_warning) {

@@ -9,7 +9,7 @@ enum removed_kind { REMOVED_OPTION, REMOVED_VARIABLE, REMOVED_FIELD };
 
 struct removed {
     enum removed_kind kind;
-    const char *name;    /* an option comes after its command: "sim --canary" */
+    const char *name;    /* an option comes after its command: "sim --canary"; a value after its option or field */
     const char *instead; /* follows "NAME has been removed; " */
 };
 

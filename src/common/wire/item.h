@@ -122,6 +122,11 @@ static inline bool report_marks_are_plain(const struct report_marks *marks) {
 enum { BALLOT_GAP_ONE = 1000000, BALLOT_GAP_DECIMALS = 6 };
 #define BALLOT_GAP_MAX ((UINT64_C(1) << 53) - 1)
 
+/* Panels and families, which only stored ledgers still have. */
+static inline bool item_ask_is_retired(const struct item_ask *ask) {
+    return ask->mode == MODE_PANEL || ask->family.bytes > 0;
+}
+
 struct item_tell {
     struct question_id question;
     struct item_subject subject;

@@ -168,6 +168,9 @@ void epoch_begin(struct machine *machine, const struct block *block) {
         epoch_take_budget(machine);
         membership_begin(&machine->membership);
         for (uint32_t m = 0; m < machine_places(machine); m++) settle_place(machine, &before, m, block->height);
+        if (machine->membership.roster.rules != before.rules &&
+            machine->membership.roster.rules >= RULES_MOVE_SNAPSHOT)
+            machine_want_snapshot(machine);
         machine->is_relisted = true;
         epoch_resume(machine);
         touch_open(machine);

@@ -96,6 +96,7 @@ static bool machine_has_place(const struct machine *machine, const struct settin
 
 enum status machine_check_ask(const struct machine *machine, const struct setting *setting, uint32_t member,
                               const struct item_ask *ask) {
+    if (setting->rules >= RULES_NO_PANELS && item_ask_is_retired(ask)) return STATUS_NOT_ALLOWED;
     if (!machine_has_place(machine, setting, member)) return STATUS_STATE_FULL;
     if (ask->family.bytes > 0) TRY(families_check_ask(&machine->families, member, ask));
     if (ask->family.bytes > 0 && setting->rules >= RULES_SHARED_WORK)

@@ -53,6 +53,9 @@ static bool is_worth_it(const struct machine *machine) {
     return machine->membership.roster.rules > 1 && machine->work >= enough;
 }
 
+/* More work than any snapshot costs, with room for what blocks add until it is taken. */
+void machine_want_snapshot(struct machine *machine) { machine->work = UINT64_MAX / 2; }
+
 /* Due at the first block of each interval, or sooner after heavy work. A block that ends an epoch defers it to the
  * next, so no snapshot falls between epochs. */
 static bool snapshot_is_due(const struct machine *machine) {

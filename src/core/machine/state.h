@@ -171,5 +171,7 @@ void machine_finish_block(struct machine *machine);
 /* snapshot.c: if a snapshot is due, hashes the state before machine_finish_block and names it in the parameters
  * record. */
 void machine_commit_snapshot(struct machine *machine);
+/* Makes a snapshot due, so that no restart has to execute the blocks before it again. */
+void machine_want_snapshot(struct machine *machine);
 
 #endif

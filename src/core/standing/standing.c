@@ -60,6 +60,7 @@ struct standing {
     bool has_uploads;       /* RULES_BATCH_TIMING */
     bool has_answers;       /* RULES_MEMBER_ANSWERS */
     bool has_base_weights;  /* RULES_DISSENT */
+    bool ignores_panels;    /* RULES_NO_PANELS */
     uint32_t alarms;        /* fresh bits */
     uint32_t weights[MEMBERS_MAX];
     uint32_t base_weights[MEMBERS_MAX];
@@ -206,6 +207,7 @@ static bool standing_watches_uploads(uint32_t detector) {
 
 void standing_on_panel(struct standing *standing, const struct sealed_panel *sealed) {
     standing_check_panel(standing, sealed);
+    if (standing->ignores_panels) return;
     struct family_detectors *family = family_open(standing, sealed->family);
     family->dirty = true;
     bool overlaps = standing->has_uploads && sealed->opened_us <= family->counted_us;
@@ -457,7 +459,18 @@ static void standing_forget_uploads(struct standing *standing) {
     }
 }
 
+/* A detector's sums fall only with further panels, so without those an alarm would cost its member weight for ever. */
+static void standing_forget_panels(struct standing *standing) {
+    for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++) standing->family[f].open = false;
+    for (uint32_t i = 0; i < standing->members; i++) {
+        for (uint32_t d = 0; d < DETECTORS; d++) standing->member[i].raised[d] &= 1u << STRAYING_FAMILY;
+        renew_ratio(standing, i);
+    }
+}
+
 void standing_begin_epoch(struct standing *standing, uint32_t rules) {
+    standing->ignores_panels = rules >= RULES_NO_PANELS;
+    if (standing->ignores_panels) standing_forget_panels(standing);
     if (!standing->has_uploads && rules >= RULES_BATCH_TIMING) standing_forget_uploads(standing);
     standing->has_uploads = rules >= RULES_BATCH_TIMING;
     standing->has_answers = rules >= RULES_MEMBER_ANSWERS;
@@ -684,6 +697,7 @@ static enum status restore_ratios(struct standing *standing, uint32_t number) {
 static enum status load_families(struct standing *standing, struct reader *reader) {
     uint16_t open;
     TRY(reader_u16(reader, &open));
+    if (standing->ignores_panels && open != 0) return STATUS_BAD_VALUE;
     for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++) {
         if ((open >> f & 1) != 0) {
             struct family_detectors *family = family_open(standing, f);

@@ -7,6 +7,7 @@
  *   for the largest share S/h of its threshold that any detector shows. Only the F = floor((n - 1) / 3) most suspicious
  *   members lose weight, the lowest number first among equals. So even when all of them are honest, liars do not
  *   reach half of the weight; and statistics alone never take more than four fifths from anyone.
+ * - From RULES_NO_PANELS on, only straying in a series (standing/straying.h) brings suspicion.
  * - From RULES_FEW_PENALTIES on, these limits hold for reputation and suspicion together (standing/penalties.h).
  * - A proof (fork, vote, wrong answer, false reveal) takes all weight from the next block on.
  * - A newcomer, or a member with a new key, starts at half weight and earns the rest over 256 blocks.

@@ -8,6 +8,7 @@
 #include "base/upper_bound.h"
 #include "belief/question.h"
 #include "codec/utf8.h"
+#include "text/removed.h"
 
 /* Nobody can close a question without an owner, so by default it ends after a day. */
 #define ASK_OWNERLESS_DEADLINE_US (UINT64_C(86400) * 1000000)
@@ -179,13 +180,6 @@ static enum status take_canary(struct json *json, void *form) {
     return ask_form_take_text(json, HYPOTHESIS_BYTES_MAX, &((struct ask_form *)form)->canary);
 }
 
-/* An empty name would be the same as none. */
-static enum status take_family(struct json *json, void *form) {
-    struct slice *family = &ask_form_item(form)->family;
-    TRY(ask_form_take_text(json, FAMILY_BYTES_MAX, family));
-    return family->bytes > 0 ? STATUS_OK : STATUS_BAD_VALUE;
-}
-
 enum {
     TITLE,
     HYPOTHESES,
@@ -202,7 +196,6 @@ enum {
     WINDOW,
     DEADLINE,
     CANARY,
-    FAMILY,
     SUBJECT,
     STANDING,
     LIFETIME,
@@ -218,7 +211,7 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [TITLE] = {"title", take_title, true, "expected text of 1 to 512 bytes"},
     [HYPOTHESES] = {"hypotheses", ask_form_take_hypotheses, false,
                     "a question needs at least two hypotheses (at most 64, of up to 128 bytes each)"},
-    [MODE] = {"mode", ask_form_take_mode, false, "expected median, independent, panel, pool or number"},
+    [MODE] = {"mode", ask_form_take_mode, false, "expected median, independent, pool or number"},
     [INDEPENDENT] = {"independent", ask_form_take_independent, false, "expected true or false"},
     [PRIOR] = {"prior", take_prior, false, "expected a list of probabilities above 0 that add up to 1"},
     [PRIOR_QUANTA] = {"prior_quanta", take_prior_quanta, false, NULL},
@@ -231,7 +224,6 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [WINDOW] = {"window", take_window, false, "expected seconds above 0, with at most 6 decimals"},
     [DEADLINE] = {"deadline", take_deadline, false, "expected seconds, or 0 for none"},
     [CANARY] = {"canary", take_canary, false, NULL},
-    [FAMILY] = {"family", take_family, false, "expected text of 1 to 64 bytes"},
     [SUBJECT] = {"subject", ask_form_take_subject, false, NULL},
     [STANDING] = {"standing", ask_form_take_standing, false, "expected true or false"},
     [LIFETIME] = {"lifetime", take_lifetime, false, "expected seconds above 0, with at most 6 decimals"},
@@ -261,7 +253,7 @@ static enum status find_canary(const struct item_ask *ask, struct slice canary, 
 static bool has_blank(const struct item_ask *ask) {
     for (uint32_t i = 0; i < ask->hypotheses_count; i++)
         if (utf8_blank(ask->hypotheses[i])) return true;
-    return utf8_blank(ask->title) || (ask->family.bytes > 0 && utf8_blank(ask->family));
+    return utf8_blank(ask->title);
 }
 
 static enum status check_ask(const struct draft *draft, uint64_t present, uint32_t prior_count,
@@ -278,20 +270,19 @@ static enum status check_ask(const struct draft *draft, uint64_t present, uint32
                            RULES_TERMS);
     enum status status = item_valid(&draft->item);
     if (status == STATUS_OK && has_blank(&draft->item.ask))
-        return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "the title, a hypothesis or the family is blank");
+        return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "the title or a hypothesis is blank");
     if (status == STATUS_OK) return STATUS_OK;
     if (status == STATUS_DUPLICATE) return refusal_say(ret_refusal, status, "hypotheses: two of them are the same");
     if (status == STATUS_BAD_FORMAT)
-        return refusal_say(
-            ret_refusal, status,
-            "title, hypotheses and family: expected 1 to %d, %d and %d bytes of text without control characters",
-            TITLE_BYTES_MAX, HYPOTHESIS_BYTES_MAX, FAMILY_BYTES_MAX);
+        return refusal_say(ret_refusal, status,
+                           "title and hypotheses: expected 1 to %d and %d bytes of text without control characters",
+                           TITLE_BYTES_MAX, HYPOTHESIS_BYTES_MAX);
     return refusal_of(ret_refusal, status, NULL);
 }
 
 /* Checks the required and forbidden fields for each kind of question. */
 static enum status check_kind(bool is_number, uint64_t present, struct refusal *ret_refusal) {
-    static const int of_labels[] = {HYPOTHESES, PRIOR, PRIOR_QUANTA, RHO, DECIDE_AT, CANARY, FAMILY},
+    static const int of_labels[] = {HYPOTHESES, PRIOR, PRIOR_QUANTA, RHO, DECIDE_AT, CANARY},
                      of_numbers[] = {UNIT, DECIMALS, TOLERANCE};
     const int *strange = is_number ? of_labels : of_numbers;
     size_t count = is_number ? sizeof of_labels / sizeof *strange : sizeof of_numbers / sizeof *strange;
@@ -329,8 +320,6 @@ static enum status settle_standing(const struct ask_form *form, uint64_t present
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "lifetime: only standing questions have one");
     if (form->is_standing && !ask_form_has_field(present, LIFETIME))
         ask->about.lifetime_us = QUESTION_DURATION_MAX_US;
-    if (ask->about.lifetime_us > 0 && ask_form_has_field(present, FAMILY))
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "family: a standing question can't belong to one");
     if (ask->about.lifetime_us > 0 && !ask_form_has_field(present, WINDOW))
         ask->window_us = num_min_u64(ask->window_us, ask->about.lifetime_us);
     return STATUS_OK;
@@ -354,10 +343,18 @@ static enum status settle_subject(struct draft *draft, const struct ask_form *fo
     return refusal_say(ret_refusal, STATUS_BAD_VALUE, "subject: expected 1 to %d bytes of text", SUBJECT_BYTES_MAX);
 }
 
+static enum status ask_form_check_retired(const struct item_ask *ask, struct refusal *ret_refusal) {
+    if (!item_ask_is_retired(ask)) return STATUS_OK;
+    const char *name = ask->mode == MODE_PANEL ? "mode panel" : "family";
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s has been removed; %s", name,
+                       removed_instead(REMOVED_FIELD, slice_of_text(name)));
+}
+
 /* `independent` chooses between the two trimmed modes, and may repeat what `mode` says. */
 static enum status ask_form_settle_mode(const struct ask_form *form, uint64_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = form->ask;
     if (!ask_form_has_field(present, MODE)) ask->mode = form->is_independent ? MODE_INDEPENDENT : MODE_MEDIAN;
+    TRY(ask_form_check_retired(ask, ret_refusal));
     if (!ask_form_has_field(present, INDEPENDENT) || form->is_independent == (ask->mode == MODE_INDEPENDENT))
         return STATUS_OK;
     return refusal_say(ret_refusal, STATUS_BAD_VALUE,
@@ -378,20 +375,19 @@ static enum status ask_form_settle_trimmed(const struct draft *draft, const stru
         {MIN_MARGIN, bounded},
         {MIN_SUPPORT, bounded},
         {WINDOW, "it counts each report at once"},
-        {FAMILY, "a family's members all judge the same observations"},
         {STANDING, expiring},
         {LIFETIME, expiring},
     };
     for (size_t i = 0; i < sizeof strange / sizeof *strange; i++)
         if (ask_form_has_field(present, strange[i].field) && (strange[i].field != STANDING || form->is_standing))
             return refusal_say(ret_refusal, STATUS_BAD_VALUE,
-                               "%s: not for this question, since %s; it needs an older mode (--evidence)",
+                               "%s: not for this question, since %s; it needs a pool (--evidence own)",
                                ask_fields[strange[i].field].name, strange[i].why);
     form->ask->window_us = 0;
     if (draft->rules >= RULES_TRIMMED) return STATUS_OK;
     return refusal_say(
         ret_refusal, STATUS_OLDER_RULES,
-        "for this question the group has to move to rules %d first (credimus member propose DIR rules %d); until then, give a mode (--evidence)",
+        "for this question the group has to move to rules %d first (credimus member propose DIR rules %d); until then, ask a pool (--evidence own)",
         RULES_TRIMMED, RULES_TRIMMED);
 }
 
@@ -457,6 +453,7 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
 static enum status ask_form_check_encoded(const struct draft *draft, struct refusal *ret_refusal) {
     const struct item_ask *ask = &draft->item.ask;
     const uint32_t rules = item_rules(&draft->item);
+    TRY(ask_form_check_retired(ask, ret_refusal));
     if (!hash_equal(&ask->commitment, &(struct hash){{0}}))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "commitment: leave it at zeros, since the member makes it; ask a canary in JSON");
@@ -482,7 +479,7 @@ enum status form_take_encoded_ask(struct slice bytes, struct draft *draft, struc
     if (status == STATUS_BAD_VALUE)
         return refusal_say(
             ret_refusal, status,
-            "a field is outside its range; the modes median and independent take no cap, rho, min_margin, min_support, window, lifetime or family");
+            "a field is outside its range; the modes median and independent take no cap, rho, min_margin, min_support, window or lifetime");
     if (status != STATUS_OK) return refusal_of(ret_refusal, status, "not a valid item in deterministic CBOR");
     if (draft->item.kind != ITEM_ASK)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "this path takes items of kind %d, not %d", (int)ITEM_ASK,

@@ -1,7 +1,7 @@
 /* Forms: what clients write as JSON objects, turned into items (docs/clients/formats.md).
  *
  *     ask      {title, hypotheses, mode | independent, prior | prior_quanta, cap, rho, decide_at, min_margin, window, deadline,
- *               canary, family, subject, standing, lifetime, min_support, wait_for_all, one_in}
+ *               canary, subject, standing, lifetime, min_support, wait_for_all, one_in}
  *              {title, mode: "number", unit, decimals, tolerance, cap, min_margin, window, deadline, subject, standing, lifetime}
  *     tell     {question, observation, llr | loglik | probability | value, unit, content | content_base64, observed_at, round}
  *     retract  {question, observation}

@@ -3,7 +3,6 @@
 #include <inttypes.h>
 
 #include "api/render.h"
-#include "machine/questions/families.h"
 
 void room_put(struct text *text, const struct machine *machine, const struct roster *roster) {
     struct machine_room room = machine_room(machine, 0);
@@ -23,16 +22,6 @@ void room_put(struct text *text, const struct machine *machine, const struct ros
 
 enum status room_explain(const struct machine *machine, uint32_t member, struct refusal *ret_refusal) {
     struct machine_room room = machine_room(machine, member);
-    uint32_t families = machine_families_count(machine);
-    if (room.share == 0 && families == FAMILIES_MAX)
-        return refusal_say(ret_refusal, STATUS_STATE_FULL,
-                           "%s, or it has its %u families: move to rules %d, which forget what has ended",
-                           status_text(STATUS_STATE_FULL), FAMILIES_MAX, RULES_SHARES);
-    if (room.share != 0 && !room.is_tight && families >= FAMILIES_MAX / 2)
-        return refusal_say(ret_refusal, STATUS_STATE_FULL,
-                           "the group has %" PRIu32 " of at most %u families, and this member has its share of them: "
-                           "close some, which are then forgotten",
-                           families, FAMILIES_MAX);
     if (room.share == 0)
         return refusal_say(ret_refusal, STATUS_STATE_FULL,
                            "%s: close questions, or move to rules %d, which forget what has ended",

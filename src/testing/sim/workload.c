@@ -82,6 +82,11 @@ enum status sim_ask(struct sim *sim, uint32_t member, const char *title, uint64_
     item.ask.deadline_us = deadline_us;
     draw_purpose(sim, member, &item.ask, family, sizeof family);
     choose_kind(sim, &item.ask);
+    /* A group that begins under older rules goes on asking panels, which are refused once it has moved. */
+    if (item.ask.mode == MODE_PANEL && sim->config.rules >= RULES_NO_PANELS) {
+        item.ask.mode = MODE_POOL;
+        item.ask.family = slice_of(NULL, 0);
+    }
     if (sim->config.has_topics) item.ask.min_support = (uint32_t)prng_below(&sim->workload, 3);
     item.ask.waits_for_all = item.ask.min_support == 2 && item.ask.about.lifetime_us == 0;
     enum status status = sim_submit(sim, member, &item);

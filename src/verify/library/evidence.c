@@ -100,28 +100,30 @@ static void library_settle_ask(const struct credimus_ask_options *options, struc
     if (ask->waits_for_all && ask->deadline_us == 0) ask->deadline_us = QUESTION_WINDOW_DEFAULT_US;
     if (ask->decide_at == 0) ask->decide_at = QUESTION_DECIDE_AT_DEFAULT;
     if (mode_is_trimmed(ask->mode)) return;
-    if (ask->cap == 0) ask->cap = ask->mode == MODE_POOL ? question_pool_cap(ask->decide_at) : QUESTION_CAP_DEFAULT;
+    if (ask->cap == 0) ask->cap = question_pool_cap(ask->decide_at);
     if (ask->window_us == 0) ask->window_us = QUESTION_WINDOW_DEFAULT_US;
 }
 
 static const char *library_ask_fault(const struct item_ask *ask, enum status status) {
 #define LIBRARY_TAKES_NO(term) term ": the modes median and independent take none"
+    if (ask->mode == MODE_PANEL) return "mode: panels, whose mode is 0, have been removed; set it to CREDIMUS_MEDIAN";
+    if (ask->family.bytes != 0) return "family: families have been removed; leave it NULL";
     if (status != STATUS_BAD_VALUE || !mode_is_trimmed(ask->mode)) return status_text(status);
     if (ask->cap != 0) return LIBRARY_TAKES_NO("cap");
     if (ask->rho_thousandths != 0) return LIBRARY_TAKES_NO("rho_thousandths");
     if (ask->min_margin != 0) return LIBRARY_TAKES_NO("min_margin");
     if (ask->min_support != 0) return LIBRARY_TAKES_NO("min_support");
-    if (ask->window_us != 0) return LIBRARY_TAKES_NO("window_us");
-    return ask->family.bytes != 0 ? LIBRARY_TAKES_NO("family") : status_text(status);
+    return ask->window_us != 0 ? LIBRARY_TAKES_NO("window_us") : status_text(status);
 }
 
 int credimus_ask_encode_with(const struct credimus_ask *ask, const struct credimus_ask_options *options, uint8_t *out,
                              size_t capacity, size_t *size, const char **fault) {
     static const struct credimus_ask_options none;
-    struct item item = {.kind = ITEM_ASK, .ask.mode = MODE_PANEL};
+    struct item item = {.kind = ITEM_ASK, .ask.mode = MODE_POOL};
     enum status status = ask != NULL ? library_ask_of(ask, &item.ask) : STATUS_BAD_VALUE;
     /* An empty subject would silently be none. */
     if (options != NULL && options->subject != NULL && options->subject[0] == '\0') status = STATUS_BAD_FORMAT;
+    if (status == STATUS_OK && item_ask_is_retired(&item.ask)) status = STATUS_BAD_VALUE;
     if (status == STATUS_OK) {
         library_settle_ask(options != NULL ? options : &none, &item.ask);
         status = (enum status)library_encode_item(&item, out, capacity, size);

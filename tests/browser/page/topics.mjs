@@ -155,7 +155,7 @@ pageTest('a question outside any topic shows the support that its asker demanded
   await load(page, '#/ask');
   await signIn(page);
   await page.locator('#field-title').fill('Is the valve stuck?');
-  await page.getByLabel('Each member has its own').check();
+  await page.getByLabel('adds up separate logs').check();
   await page.getByText('More options').click();
   await page.getByLabel('Required support').fill('3');
   await press(page, 'Ask the group');

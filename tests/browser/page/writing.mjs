@@ -37,7 +37,7 @@ pageTest('question asked and evidence added then the group has both', async (pag
   await signIn(page, tokenFor('write'));
   await page.locator('#field-title').fill('Is the pump leaking?');
   await see(page, 'form .notice', /move to rules 8.*credimus member propose MEMBER_DIR rules 8/);
-  await page.getByLabel('Each member has its own').check();
+  await page.getByLabel('adds up separate logs').check();
   await page.getByLabel('Possible answers').fill('leaking\n');
   await press(page, 'Ask the group');
   await see(page, '.notice.bad', 'at least two');
@@ -89,7 +89,7 @@ pageTest('standing number asked and a reading added then as typed, or refused wi
 });
 
 pageTest('question that closed while the form was open then the report is called too late', async (page) => {
-  const { question } = await api('questions', { title: 'Is it too late?', hypotheses: ['yes', 'no'], mode: 'panel' });
+  const { question } = await api('questions', { title: 'Is it too late?', hypotheses: ['yes', 'no'], mode: 'pool' });
   await edit(page, `questions/${question}`, (json) => (json.status = 'open'));
   await load(page);
   await signIn(page);

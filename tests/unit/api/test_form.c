@@ -237,13 +237,13 @@ static void ask_with_everything_then_its_item(void **state) {
     (void)state;
     assert_int_equal(form_test_take(form_take_ask,
                                     "{\"title\":\"Is it \\\"raining\\\"?\",\"hypotheses\":[\"yes\",\"no\",\"snow\"],"
-                                    "\"mode\":\"panel\",\"prior\":[0.25,0.5,0.25],\"cap\":1.5,\"rho\":0.125,"
+                                    "\"mode\":\"pool\",\"prior\":[0.25,0.5,0.25],\"cap\":1.5,\"rho\":0.125,"
                                     "\"decide_at\":3,\"min_margin\":2,\"window\":0.5,\"deadline\":86400}"),
                      STATUS_OK);
     const struct item_ask *ask = &draft.item.ask;
     assert_true(slice_equal(ask->title, slice_of_text("Is it \"raining\"?")));
     assert_true(slice_equal(ask->hypotheses[2], slice_of_text("snow")));
-    assert_int_equal(ask->mode, MODE_PANEL);
+    assert_int_equal(ask->mode, MODE_POOL);
     assert_true(ask->prior[0] == -693147181 && ask->prior[1] == 0 && ask->prior[2] == -693147181);
     assert_true(ask->cap == 1500000000 && ask->rho_thousandths == 125 && ask->decide_at == 3000000000);
     assert_true(ask->min_margin == 2 && ask->window_us == 500000 && ask->deadline_us == UINT64_C(86400000000));
@@ -417,7 +417,6 @@ static void ask_that_stays_open_then_its_lifetime(void **state) {
     assert_true(about_is_plain(&draft.item.ask.about));
     form_test_refuse(form_take_ask, ASK ",\"lifetime\":0}", STATUS_BAD_VALUE, "lifetime");
     form_test_refuse(form_take_ask, ASK ",\"lifetime\":1,\"standing\":false}", STATUS_BAD_VALUE, "lifetime");
-    form_test_refuse(form_take_ask, ASK ",\"lifetime\":1,\"family\":\"f\"}", STATUS_BAD_VALUE, "family");
 }
 
 static void ask_about_a_subject_then_it(void **state) {
@@ -455,20 +454,11 @@ static void value_told_then_exact_in_the_decimals_of_its_question(void **state) 
     form_test_refuse(form_take_tell, TELL "\"llr\":1,\"unit\":\"C\"}", STATUS_BAD_VALUE, "unit");
 }
 
-static void ask_into_a_family_then_its_name(void **state) {
+static void panel_or_family_then_refused_with_what_replaces_it(void **state) {
     (void)state;
-    static const char too_long[] = "0123456789012345678901234567890123456789012345678901234567890123x";
-    char body[256];
-    assert_int_equal(form_test_take(form_take_ask, ASK "}"), STATUS_OK);
-    assert_int_equal(draft.item.ask.family.bytes, 0);
-    assert_int_equal(form_test_take(form_take_ask, ASK ",\"family\":\"birds\"}"), STATUS_OK);
-    assert_true(slice_equal(draft.item.ask.family, slice_of_text("birds")));
-    (void)snprintf(body, sizeof body, ASK ",\"family\":\"%s\"}", too_long + 1);
-    assert_int_equal(form_test_take(form_take_ask, body), STATUS_OK);
-    (void)snprintf(body, sizeof body, ASK ",\"family\":\"%s\"}", too_long);
-    form_test_refuse(form_take_ask, body, STATUS_TOO_LARGE, "family");
-    form_test_refuse(form_take_ask, ASK ",\"family\":\"\"}", STATUS_BAD_VALUE, "family");
-    form_test_refuse(form_take_ask, ASK ",\"family\":\"a\\nb\"}", STATUS_BAD_FORMAT, "family");
+    form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"panel\"}",
+                     STATUS_BAD_VALUE, "removed; ask with the mode median");
+    form_test_refuse(form_take_ask, ASK ",\"family\":\"birds\"}", STATUS_BAD_VALUE, "removed; spot-check");
 }
 
 int main(void) {
@@ -495,7 +485,7 @@ int main(void) {
         cmocka_unit_test(ask_that_stays_open_then_its_lifetime),
         cmocka_unit_test(ask_about_a_subject_then_it),
         cmocka_unit_test(value_told_then_exact_in_the_decimals_of_its_question),
-        cmocka_unit_test(ask_into_a_family_then_its_name),
+        cmocka_unit_test(panel_or_family_then_refused_with_what_replaces_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

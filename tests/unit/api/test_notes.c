@@ -25,7 +25,7 @@ static struct teller *notes_test_begin(enum question_mode mode) {
     struct item ask = make_ask("which?", 2, mode);
     assert_non_null(teller);
     ask.ask.min_margin = 1;
-    teller->stage = stage_new(MEMBERS);
+    teller->stage = stage_under(mode == MODE_PANEL ? WORLD_PANEL_RULES : RULES_NEWEST, MEMBERS);
     assert_int_equal(stage_say(&teller->stage, 0, ask, &teller->question), STATUS_OK);
     return teller;
 }

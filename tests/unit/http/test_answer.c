@@ -161,7 +161,7 @@ static void hostile_path_then_an_instance_that_cannot_be_broken(void **state) {
 
 static void token_of_each_role_then_as_much_as_it_may(void **state) {
     (void)state;
-    static const char question[] = "{\"title\":\"roles\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"panel\"}";
+    static const char question[] = "{\"title\":\"roles\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}";
     static const char none[] = "Authorization: Bearer staples\r\n";
     char id[40];
     char reveal[128];

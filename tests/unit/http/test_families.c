@@ -13,8 +13,8 @@ static struct client_answer ask_with(const char *more) {
     static unsigned count;
     char body[512];
     (void)snprintf(body, sizeof body,
-                   "{\"title\": \"question %04u\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"panel\"%s}",
-                   count++, more);
+                   "{\"title\": \"question %04u\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"pool\"%s}", count++,
+                   more);
     return fixture_post("/v1/questions", body);
 }
 
@@ -122,75 +122,8 @@ static void reveal_that_cannot_be_then_refused_and_nothing_is_opened(void **stat
     expect_opening(id, "canary", "no");
 }
 
-static void families_test_tell(const char *id, const char *llr) {
-    char body[256];
-    (void)snprintf(body, sizeof body, "{\"question\": \"%s\", \"observation\": \"o\", \"llr\": %s}", id, llr);
-    expect_done(fixture_post("/v1/evidence?ack=committed", body));
-}
-
-/* One that only member 0 has answered, which decides nothing. */
-static void family_closed_then_labels_and_skills(void **state) {
-    static const char target[] = "/v1/families/birds%20of%20a%2Fb";
-    char first[40];
-    char second[40];
+static void unknown_family_then_refused(void **state) {
     (void)state;
-    families_test_ask(", \"family\": \"birds of a/b\"", first);
-    families_test_ask(", \"family\": \"birds of a/b\", \"canary\": \"yes\"", second);
-    families_test_tell(first, "2");
-    families_test_tell(second, "-2");
-    struct client_answer open = get(target);
-    expect_code(&open, 200);
-    assert_string_equal(text_field(open.json, "family"), "birds of a/b");
-    assert_string_equal(text_field(open.json, "status"), "open");
-    assert_int_equal(number_field(open.json, "total"), 2);
-    assert_null(json_object_get(open.json, "members"));
-    const json_t *row = json_array_get(json_object_get(open.json, "questions"), 0);
-    assert_string_equal(text_field(row, "question"), first);
-    assert_true(json_is_null(json_object_get(row, "label")) && json_is_null(json_object_get(row, "decided")));
-    client_free(&open);
-    expect_refusal(get("/v1/certificates/families/birds%20of%20a%2Fb"), 409, "TOO_EARLY");
-    expect_refusal(fixture_post("/v1/families/birds%20of%20a%2Fb/close", "x"), 400, "TRAILING_BYTES");
-    expect_done(fixture_post("/v1/families/birds%20of%20a%2Fb/close?ack=final", ""));
-    struct client_answer closed = get(target);
-    expect_code(&closed, 200);
-    assert_string_equal(text_field(closed.json, "status"), "closed");
-    assert_string_equal(text_field(closed.json, "finality"), "final");
-    assert_true(number_field(closed.json, "answers") >= 0 && number_field(closed.json, "decided") == 0);
-    assert_int_equal(json_array_size(json_object_get(closed.json, "members")), 4);
-    row = json_array_get(json_object_get(closed.json, "questions"), 1);
-    assert_string_equal(text_field(row, "question"), second);
-    assert_true(json_is_string(json_object_get(row, "label")) && json_is_false(json_object_get(row, "decided")));
-    assert_string_equal(text_field(row, "status"), "undecided");
-    assert_int_equal(json_array_size(json_object_get(row, "posterior")), 2);
-    client_free(&closed);
-    char path[64];
-    (void)snprintf(path, sizeof path, "/v1/questions/%s", second);
-    struct client_answer alone = get(path);
-    const json_t *calibrated = json_object_get(alone.json, "calibrated");
-    assert_true(json_is_string(json_object_get(calibrated, "label")));
-    assert_true(json_is_false(json_object_get(calibrated, "decided")));
-    assert_int_equal(number_field(calibrated, "version"), 2);
-    client_free(&alone);
-    struct client_answer certificate = get("/v1/certificates/families/birds%20of%20a%2Fb");
-    expect_code(&certificate, 200);
-    assert_non_null(strstr(certificate.body, "certificate of family "));
-    client_free(&certificate);
-    expect_refusal(fixture_post("/v1/families/birds%20of%20a%2Fb/close", ""), 409, "FAMILY_CLOSED");
-    expect_refusal(ask_with(", \"family\": \"birds of a/b\""), 409, "FAMILY_CLOSED");
-}
-
-static void family_that_does_not_fit_then_refused(void **state) {
-    char id[40];
-    (void)state;
-    families_test_ask(", \"family\": \"fits\"", id);
-    expect_refusal(fixture_post("/v1/questions",
-                                "{\"title\": \"three\", \"hypotheses\": [\"a\", \"b\", \"c\"], \"mode\": "
-                                "\"panel\", \"family\": \"fits\"}"),
-                   422, "WRONG_FAMILY");
-    expect_refusal(fixture_post("/v1/questions",
-                                "{\"title\": \"pool\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\", "
-                                "\"family\": \"fits\"}"),
-                   422, "WRONG_FAMILY");
     expect_refusal(get("/v1/families/fit"), 404, "UNKNOWN_FAMILY");
     expect_refusal(get("/v1/families/fits%00"), 404, "UNKNOWN_FAMILY");
     expect_refusal(fixture_post("/v1/families/fit/close", ""), 404, "UNKNOWN_FAMILY");
@@ -199,37 +132,6 @@ static void family_that_does_not_fit_then_refused(void **state) {
     expect_refusal(get("/v1/families/0123456789012345678901234567890123456789012345678901234567890123x"), 413,
                    "TOO_LARGE");
     expect_refusal(get("/v1/families?limit=0"), 422, "BAD_VALUE");
-}
-
-static void family_in_pages_then_each_question_once_and_in_order(void **state) {
-    char ids[5][40];
-    char target[TARGET_BYTES] = "/v1/families/paged?limit=2";
-    bool is_last = false;
-    int seen = 0;
-    (void)state;
-    for (int i = 0; i < 5; i++) families_test_ask(", \"family\": \"paged\"", ids[i]);
-    while (!is_last) {
-        struct client_answer answer = get(target);
-        expect_code(&answer, 200);
-        const json_t *questions = json_object_get(answer.json, "questions");
-        for (size_t i = 0; i < json_array_size(questions); i++)
-            assert_string_equal(text_field(json_array_get(questions, i), "question"), ids[seen++]);
-        is_last = json_is_null(json_object_get(answer.json, "next"));
-        (void)snprintf(target, sizeof target, "/v1/families/paged?limit=2&cursor=%s",
-                       text_field(answer.json, "next"));
-        client_free(&answer);
-    }
-    assert_int_equal(seen, 5);
-    struct client_answer beyond = get("/v1/families/paged?from=9&limit=2");
-    expect_code(&beyond, 200);
-    assert_int_equal(json_array_size(json_object_get(beyond.json, "questions")), 0);
-    assert_true(json_is_null(json_object_get(beyond.json, "next")));
-    client_free(&beyond);
-    struct client_answer list = get("/v1/families?from=0&limit=1");
-    expect_code(&list, 200);
-    assert_int_equal(json_array_size(json_object_get(list.json, "families")), 1);
-    assert_true(number_field(list.json, "total") >= 2 && json_is_string(json_object_get(list.json, "next")));
-    client_free(&list);
 }
 
 /* How many of member 0's questions are closed, and opened. */
@@ -295,9 +197,7 @@ int main(void) {
         cmocka_unit_test(canary_revealed_then_only_after_the_verdict_and_once),
         cmocka_unit_test(ordinary_question_revealed_then_it_says_so),
         cmocka_unit_test(reveal_that_cannot_be_then_refused_and_nothing_is_opened),
-        cmocka_unit_test(family_closed_then_labels_and_skills),
-        cmocka_unit_test(family_that_does_not_fit_then_refused),
-        cmocka_unit_test(family_in_pages_then_each_question_once_and_in_order),
+        cmocka_unit_test(unknown_family_then_refused),
         cmocka_unit_test(canary_never_revealed_then_the_omission_shows),
         cmocka_unit_test(members_of_an_honest_group_then_full_weight_and_no_reason),
     };

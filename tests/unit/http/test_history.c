@@ -10,7 +10,7 @@
 
 static void history_test_ask(const char *title, char ret_id[40]) {
     char body[256];
-    (void)snprintf(body, sizeof body, "{\"title\":\"%s\",\"hypotheses\":[\"a\",\"b\",\"c\"],\"mode\":\"panel\"}",
+    (void)snprintf(body, sizeof body, "{\"title\":\"%s\",\"hypotheses\":[\"a\",\"b\",\"c\"],\"mode\":\"pool\"}",
                    title);
     expect_asked(fixture_post("/v1/questions?ack=final", body), ret_id);
 }

@@ -17,7 +17,7 @@ static int start_with_questions(void **state) {
     world = world_start(0);
     for (int i = 0; i < QUESTIONS; i++) {
         (void)snprintf(body, sizeof body,
-                       "{\"title\": \"%s %d\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"panel\"%s}",
+                       "{\"title\": \"%s %d\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"pool\"%s}",
                        i % 2 == 0 ? "Red" : "blue", i, i == 5 ? ", \"subject\": \"login.example\"" : "");
         expect_asked(fixture_post("/v1/questions", body), ids[i]);
     }

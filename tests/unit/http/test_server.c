@@ -14,7 +14,7 @@
 
 static void question_asked_twice_then_the_same_id_and_exists(void **state) {
     (void)state;
-    static const char body[] = "{\"title\":\"twice\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"panel\"}";
+    static const char body[] = "{\"title\":\"twice\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}";
     struct client_answer first = fixture_post("/v1/questions", body);
     struct client_answer second = fixture_post("/v1/questions", body);
     expect_code(&first, 201);
@@ -255,7 +255,7 @@ static void array_of_evidence_then_all_of_it(void **state) {
     (void)state;
     char id[40];
     char body[2048];
-    writing_ask("panel", id);
+    writing_ask("pool", id);
     (void)snprintf(body, sizeof body,
                    "[{\"question\":\"%s\",\"observation\":\"a\",\"loglik\":[-1.5,\"-0.25\"]},\n"
                    "{\"question\":\"%s\",\"observation\":\"b\",\"probability\":0.9,\"content\":\"seen\"}]",

@@ -181,14 +181,6 @@ static enum status open_commitment(void *context, const struct record_belief *be
     }
     return STATUS_WRONG_OPENING;
 }
-static enum status get_family_certificate(void *context, uint64_t leaf, uint64_t first_epoch,
-                                          struct slice *ret_file) {
-    (void)first_epoch;
-    struct http_world *world = context;
-    (void)snprintf(world->certificate, sizeof world->certificate, "certificate of family %u\n", (unsigned)leaf);
-    *ret_file = slice_of_text(world->certificate);
-    return STATUS_OK;
-}
 static enum status get_certificate(void *context, const struct http_claim *claim,
                                    struct http_certificate *ret_certificate) {
     struct http_world *world = context;
@@ -379,7 +371,6 @@ static void open_server(struct http_world *world) {
                                                   .commit = make_commitment,
                                                   .open = open_commitment,
                                                   .certificate = get_certificate,
-                                                  .certificate_family = get_family_certificate,
                                                   .snapshot = get_snapshot,
                                                   .snapshot_chunk = get_snapshot_chunk,
                                                   .kept = get_kept};

@@ -28,8 +28,7 @@ static struct credimus_ask good_ask(void) {
                                .decide_at = 3000000000,
                                .min_margin = 1,
                                .window_us = 60000000,
-                               .deadline_us = 0,
-                               .family = "colours"};
+                               .deadline_us = 0};
     memset(ask.commitment, 0xab, sizeof ask.commitment);
     return ask;
 }
@@ -58,12 +57,10 @@ static void ask_then_a_member_reads_the_same(void **state) {
     assert_int_equal(item.ask.rho_thousandths, 200);
     assert_int_equal(item.ask.window_us, 60000000);
     assert_int_equal(item.ask.commitment.bytes[31], 0xab);
-    assert_true(slice_equal(item.ask.family, slice_of_text("colours")));
     assert_int_equal(credimus_question_id(bytes, size, 1, id), 0);
     assert_int_equal(credimus_question_id(bytes, size, MEMBERS_MAX, id), STATUS_UNKNOWN_MEMBER);
     assert_int_equal(credimus_question_id(bytes, size - 1, 1, id), STATUS_TRUNCATED);
     ask.prior = NULL;
-    ask.family = NULL;
     assert_int_equal(credimus_ask_encode(&ask, bytes, sizeof bytes, &size), 0);
     evidence_test_take(bytes, size, &item);
     assert_int_equal(item.ask.prior[1], 0);
@@ -107,9 +104,9 @@ static void terms_left_at_zero_then_the_defaults(void **state) {
     (void)state;
     const uint64_t hour_us = UINT64_C(3600000000);
     struct credimus_ask ask = {.title = "Which?", .hypotheses = colours, .hypotheses_count = 3};
-    struct item_ask got = evidence_test_asked(&ask, NULL);
-    assert_true(got.mode == MODE_PANEL && got.cap == 2000000000 && got.window_us == hour_us && got.deadline_us == 0);
     ask.mode = CREDIMUS_POOL;
+    struct item_ask got = evidence_test_asked(&ask, NULL);
+    assert_true(got.window_us == hour_us && got.deadline_us == 0);
     got = evidence_test_asked(&ask, &(struct credimus_ask_options){.min_support = 3});
     assert_true(got.cap == 2297559925 && got.min_support == 3 && !got.waits_for_all);
     ask.mode = CREDIMUS_INDEPENDENT;
@@ -133,6 +130,13 @@ static void term_of_another_mode_then_refused_by_name(void **state) {
     ask.cap = 1;
     assert_int_equal(credimus_ask_encode_with(&ask, NULL, bytes, sizeof bytes, &size, &fault), STATUS_BAD_VALUE);
     assert_string_equal(fault, "cap: the modes median and independent take none");
+    ask = (struct credimus_ask){.title = "Which?", .hypotheses = colours, .hypotheses_count = 3};
+    assert_int_equal(credimus_ask_encode_with(&ask, NULL, bytes, sizeof bytes, &size, &fault), STATUS_BAD_VALUE);
+    assert_non_null(strstr(fault, "set it to CREDIMUS_MEDIAN"));
+    ask.mode = CREDIMUS_POOL;
+    ask.family = "colours";
+    assert_int_equal(credimus_ask_encode_with(&ask, NULL, bytes, sizeof bytes, &size, &fault), STATUS_BAD_VALUE);
+    assert_non_null(strstr(fault, "families have been removed"));
     ask.mode = 3;
     assert_int_equal(credimus_ask_encode(&ask, bytes, sizeof bytes, &size), STATUS_BAD_VALUE);
     assert_int_equal(credimus_ask_encode_with(NULL, NULL, bytes, sizeof bytes, &size, &fault), STATUS_BAD_VALUE);

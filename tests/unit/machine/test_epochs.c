@@ -457,7 +457,7 @@ static void removed_from_a_pool_then_its_evidence_counts_no_more_and_the_newcome
 
 static void removed_from_a_panel_then_only_what_is_sealed_stays(void **state) {
     (void)state;
-    struct stage stage = stage_new(5);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, 5);
     struct question_id id;
     struct item ask = make_ask("panel", 2, MODE_PANEL);
     ask.ask.decide_at = PARAMETER_LIMIT_QUANTA;
@@ -648,7 +648,7 @@ static void random_epochs_in_any_order_then_the_same_roots(void **state) {
     uint8_t keys = 1;
     struct item favourite = epochs_test_any_change(&stage, &prng, machine_roster(machine), &keys);
     assert_int_equal(stage_say(&stage, 0, make_ask("pool", 2, MODE_POOL), &ids[0]), STATUS_OK);
-    assert_int_equal(stage_say(&stage, 1, make_ask("panel", 2, MODE_PANEL), &ids[1]), STATUS_OK);
+    assert_int_equal(stage_say(&stage, 1, make_ask("another pool", 2, MODE_POOL), &ids[1]), STATUS_OK);
     for (size_t i = 0; i < 2; i++) world_block(other, i, i + 1, NULL);
     for (int block = 0; block < 400; block++) {
         const struct roster *next = machine_next_roster(machine);

@@ -12,11 +12,16 @@
 #define NAT QUANTA_PER_NAT
 
 /* A world of n members with its own book; most tests need no more. */
-static struct world *new_world(uint32_t members, struct book **ret_book) {
+static struct world *new_world_under(uint32_t rules, uint32_t members, struct book **ret_book) {
     struct genesis genesis;
     world_genesis(members, STATE_BYTES_MIN * 4, &genesis);
+    genesis.rules = rules;
     *ret_book = book_new();
     return world_new(&genesis, *ret_book);
+}
+
+static struct world *new_world(uint32_t members, struct book **ret_book) {
+    return new_world_under(RULES_NEWEST, members, ret_book);
 }
 
 static void end_world(struct world *world, struct book *book) {
@@ -239,6 +244,7 @@ static void batches_in_any_order_then_the_same_root(void **state) {
     struct prng prng = prng_seeded(seed);
     struct genesis genesis;
     world_genesis(RANDOM_MEMBERS, STATE_BYTES_MIN, &genesis);
+    genesis.rules = WORLD_PANEL_RULES;
     for (int round = 0; round < 4; round++) {
         struct book *book = book_new();
         write_random_script(&prng, book);
@@ -281,6 +287,7 @@ static void another_split_into_blocks_then_the_same_belief(void **state) {
     struct prng prng = prng_seeded(seed);
     struct genesis genesis;
     world_genesis(RANDOM_MEMBERS, STATE_BYTES_MIN, &genesis);
+    genesis.rules = WORLD_PANEL_RULES;
     struct book *book = book_new();
     write_random_script(&prng, book);
     struct world *whole = world_new(&genesis, book);
@@ -335,7 +342,7 @@ static void lanes_disagree_about_time_then_the_median(void **state) {
 static void window_ends_by_time_alone_then_the_panel_seals(void **state) {
     (void)state;
     struct book *book;
-    struct world *world = new_world(4, &book);
+    struct world *world = new_world_under(WORLD_PANEL_RULES, 4, &book);
     struct question_id id = execute_one(world, book, 0, 10000, make_ask("panel", 2, MODE_PANEL));
     execute_tells(world, book, 3, 20000, id, "seen", NAT);
     assert_int_equal(execute_test_belief_at(world, 0).contributors, 0);
@@ -356,7 +363,7 @@ static void window_ends_by_time_alone_then_the_panel_seals(void **state) {
 static void window_ends_without_a_quorum_then_nothing_moves(void **state) {
     (void)state;
     struct book *book;
-    struct world *world = new_world(4, &book);
+    struct world *world = new_world_under(WORLD_PANEL_RULES, 4, &book);
     struct question_id id = execute_one(world, book, 0, 10000, make_ask("panel", 2, MODE_PANEL));
     execute_tells(world, book, 2, 20000, id, "seen", NAT);
     execute_empty(world, book, 3, 30000);
@@ -372,7 +379,7 @@ static void window_ends_without_a_quorum_then_nothing_moves(void **state) {
 static void window_ends_as_a_late_tell_is_refused_then_it_seals(void **state) {
     (void)state;
     struct book *book;
-    struct world *world = new_world(4, &book);
+    struct world *world = new_world_under(WORLD_PANEL_RULES, 4, &book);
     struct question_id id = execute_one(world, book, 0, 10000, make_ask("panel", 2, MODE_PANEL));
     execute_tells(world, book, 3, 20000, id, "seen", NAT);
     execute_one(world, book, 3, 25000, make_tell(id, "seen", NAT));
@@ -579,8 +586,8 @@ static void execute_fixed_script(uint32_t rules, char ret_root[2 * HASH_BYTES + 
     genesis.rules = rules;
     struct book *book = book_new();
     struct world *world = world_new(&genesis, book);
-    struct item asks[3] = {make_ask("panel", 2, MODE_PANEL), make_ask("pool", 2, MODE_POOL),
-                           make_ask("three", 3, MODE_POOL)};
+    struct item asks[3] = {make_ask("panel", 2, rules < RULES_NO_PANELS ? MODE_PANEL : MODE_POOL),
+                           make_ask("pool", 2, MODE_POOL), make_ask("three", 3, MODE_POOL)};
     struct question_id ids[3];
     for (uint32_t i = 0; i < 3; i++) {
         asks[i].ask.rho_thousandths = 100 * i;
@@ -621,7 +628,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [10] = "125a6460f8e188425c160c6793cf97dac8092226af83da5d73c1b05024f1c156",
         [11] = "87030be6d34835de24e00d40ca75a9745b0a8e8e7c49ddaa4e9cc2b1093c444f",
         [12] = "4c8242e33064632f04041577c78f65ec985ee0d714c1bca28b89e48899bdb267",
-        [13] = "49e5e0252081e2c66058d3ab0a9ac8e229f3cea6e1d631930681009a600522ce",
+        [13] = "17412ae32a48d2ad92f84c835306fa9894ad077b87a0e7b579fb82e34b8145ab",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];

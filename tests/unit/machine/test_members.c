@@ -127,7 +127,7 @@ static void two_machines_then_the_same_answers(void **state) {
 static const uint8_t salt[COMMITMENT_SALT_BYTES] = {7};
 
 static struct item canary_of(const char *title, uint32_t truth) {
-    struct item ask = make_ask(title, 2, MODE_PANEL);
+    struct item ask = make_ask(title, 2, MODE_POOL);
     commitment_of(salt, truth, &ask.ask.commitment);
     return ask;
 }
@@ -259,7 +259,7 @@ static struct item members_test_close_family(const char *name) {
 static void family_closes_then_its_calibration_is_in_the_log(void **state) {
     (void)state;
     enum { QUESTIONS = 40, MEMBERS = 7 };
-    struct stage stage = stage_new(MEMBERS);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, MEMBERS);
     struct question_id ids[QUESTIONS];
     for (uint32_t q = 0; q < QUESTIONS; q++) {
         char title[32];
@@ -321,7 +321,7 @@ static void family_closes_then_its_calibration_is_in_the_log(void **state) {
 
 static void question_that_does_not_fit_the_family_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(4);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, 4);
     char title[32];
     assert_int_equal(stage_say(&stage, 0, label_question(0, make_ask("", 2, MODE_PANEL), title), NULL), STATUS_OK);
     assert_int_equal(stage_say(&stage, 0, label_question(1, make_ask("", 3, MODE_PANEL), title), NULL),
@@ -339,7 +339,7 @@ static void question_that_does_not_fit_the_family_then_refused(void **state) {
 
 static void family_without_answers_then_closed_with_nothing_learnt(void **state) {
     (void)state;
-    struct stage stage = stage_new(4);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, 4);
     char title[32];
     struct machine_family family;
     static struct record_calibration record;
@@ -354,7 +354,7 @@ static void family_without_answers_then_closed_with_nothing_learnt(void **state)
 
 static void family_closed_before_its_windows_end_then_what_a_quorum_told_counts(void **state) {
     (void)state;
-    struct stage stage = stage_new(4);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, 4);
     struct question_id id;
     char title[32];
     const int64_t told_by_three[] = {NAT, NAT, -NAT, 0};
@@ -402,13 +402,15 @@ static void few_answered_then_the_family_learns_from_them(void **state) {
 
 static void canary_of_a_family_then_it_counts_in_the_calibration(void **state) {
     (void)state;
-    struct stage stage = stage_new(4);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, 4);
     struct question_id id;
     char title[32];
     const int64_t told[] = {NAT, NAT, -NAT, NAT};
     struct machine_family family;
     static struct record_calibration record;
-    assert_int_equal(stage_say(&stage, 0, label_question(0, canary_of("", 0), title), &id), STATUS_OK);
+    struct item canary = canary_of("", 0);
+    canary.ask.mode = MODE_PANEL;
+    assert_int_equal(stage_say(&stage, 0, label_question(0, canary, title), &id), STATUS_OK);
     members_test_panel(&stage, id, "o", told);
     assert_int_equal(stage_say(&stage, 0, make_close(id), NULL), STATUS_OK);
     assert_int_equal(stage_say(&stage, 0, reveal_of(id, 0), NULL), STATUS_OK);
@@ -425,7 +427,7 @@ static void canary_of_a_family_then_it_counts_in_the_calibration(void **state) {
 static void member_that_drifts_then_suspected_in_the_log_and_weighed_down(void **state) {
     (void)state;
     enum { MEMBERS = 7, PANELS = 160 };
-    struct stage stage = stage_new(MEMBERS);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, MEMBERS);
     struct prng prng = prng_seeded(20261122);
     struct question_id id;
     struct item ask = make_ask("drift", 2, MODE_PANEL);
@@ -457,11 +459,23 @@ static void member_that_drifts_then_suspected_in_the_log_and_weighed_down(void *
     stage_end(&stage);
 }
 
+static void panel_or_family_under_the_newest_rules_then_refused(void **state) {
+    (void)state;
+    struct stage stage = stage_new(4);
+    char title[32];
+    assert_int_equal(stage_say(&stage, 0, make_ask("panel", 2, MODE_PANEL), NULL), STATUS_NOT_ALLOWED);
+    assert_int_equal(stage_say(&stage, 0, label_question(0, make_ask("", 2, MODE_POOL), title), NULL),
+                     STATUS_NOT_ALLOWED);
+    assert_int_equal(machine_questions_count(machine_of(&stage)), 0);
+    stage_end(&stage);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(challenge_answered_wrongly_or_not_then_it_costs),
         cmocka_unit_test(challenged_while_it_was_cut_off_then_it_costs_nothing),
         cmocka_unit_test(window_of_a_moment_then_an_answer_still_counts),
+        cmocka_unit_test(panel_or_family_under_the_newest_rules_then_refused),
         cmocka_unit_test(answer_to_no_challenge_then_refused),
         cmocka_unit_test(two_machines_then_the_same_answers),
         cmocka_unit_test(canary_opened_after_the_verdict_then_whoever_was_wrong_loses_reputation),

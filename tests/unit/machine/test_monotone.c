@@ -267,7 +267,7 @@ static void monotone_run(uint32_t members_min, void (*trial_of)(struct quartet *
     memset(&seen, 0, sizeof seen);
     for (uint32_t g = 0; g < GROUPS; g++) {
         uint32_t members = members_min + (uint32_t)prng_below(&prng, 13);
-        struct stage stage = stage_new(members);
+        struct stage stage = stage_under(trial_of == panel_trial ? WORLD_PANEL_RULES : RULES_NEWEST, members);
         make_weights(&stage, &prng, members, g);
         for (uint32_t t = 0; t < TRIALS; t++) {
             struct quartet quartet = {.stage = &stage, .prng = &prng, .members = members};

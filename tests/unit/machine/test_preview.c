@@ -23,6 +23,7 @@ static struct preview_test_stage preview_test_new(void) {
     struct item pool = make_ask("pool", 2, MODE_POOL);
     struct item panel = make_ask("panel", 2, MODE_PANEL);
     world_genesis(4, STATE_BYTES_MIN, &stage.genesis);
+    stage.genesis.rules = WORLD_PANEL_RULES;
     stage.book = book_new();
     stage.world = world_new(&stage.genesis, stage.book);
     stage.pool = book_item_of(stage.book, 0, &pool);

@@ -20,11 +20,12 @@ struct refusals_stage {
 };
 
 /* A world of four members with two pool questions, asked by member 0. */
-static struct refusals_stage refusals_stage_new(uint64_t state_bytes) {
+static struct refusals_stage refusals_stage_under(uint32_t rules, uint64_t state_bytes) {
     struct refusals_stage stage;
     struct item ask = make_ask("pool", 2, MODE_POOL);
     struct item three = make_ask("three", 3, MODE_POOL);
     world_genesis(4, state_bytes, &stage.genesis);
+    stage.genesis.rules = rules;
     stage.book = book_new();
     stage.world = world_new(&stage.genesis, stage.book);
     ask.ask.decide_at = three.ask.decide_at = PARAMETER_LIMIT_QUANTA;
@@ -34,6 +35,10 @@ static struct refusals_stage refusals_stage_new(uint64_t state_bytes) {
     world_block(stage.world, 0, 1, NULL);
     assert_int_equal(world_last_refusal(stage.world), STATUS_OK);
     return stage;
+}
+
+static struct refusals_stage refusals_stage_new(uint64_t state_bytes) {
+    return refusals_stage_under(RULES_NEWEST, state_bytes);
 }
 
 static void refusals_stage_end(struct refusals_stage *stage) {
@@ -192,7 +197,7 @@ static void retract_of_what_was_not_told_then_refused(void **state) {
 
 static void sealed_observation_then_refused_at_the_door_too(void **state) {
     (void)state;
-    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_under(WORLD_PANEL_RULES, STATE_BYTES_MIN);
     struct item ask = make_ask("panel", 2, MODE_PANEL);
     ask.ask.decide_at = PARAMETER_LIMIT_QUANTA;
     taken(&stage, 0, ask);

@@ -87,7 +87,8 @@ static bool room_is_settled(const struct stage *stage) {
 static void room_add_junk(struct stage *stage, uint32_t way, uint64_t number, struct question_id shared) {
     struct item item = make_tell(shared, room_name("junk", number), 1);
     if (way == 1 || way == 2) item = room_report(stage, TOPIC_THREATS, room_name("junk", number), 1);
-    if (way >= 3) item = make_ask(room_name("junk", number), way == 3 ? 2 : HYPOTHESES_MAX, MODE_PANEL);
+    if (way >= 3)
+        item = make_ask(room_name("junk", number), way == 3 ? 2 : HYPOTHESES_MAX, way == 5 ? MODE_PANEL : MODE_POOL);
     if (way == 5) item.ask.family = item.ask.title;
     struct question_id id = book_item_of(stage->book, 3, &item);
     if (way == 2) item = make_retract(item.tell.question, "list");
@@ -99,7 +100,7 @@ static void room_add_junk(struct stage *stage, uint32_t way, uint64_t number, st
 static void no_way_of_filling_the_state_takes_another_members_share(void **state) {
     (void)state;
     for (uint32_t way = 0; way <= 5; way++) {
-        struct stage stage = stage_new(4);
+        struct stage stage = stage_under(way == 5 ? WORLD_PANEL_RULES : RULES_NEWEST, 4);
         struct question_id shared, own;
         assert_int_equal(stage_say(&stage, 0, room_standing("shared", DAY_US), &shared), STATUS_OK);
         assert_int_equal(stage_say(&stage, 0, make_tell(shared, "mine", NAT), NULL), STATUS_OK);
@@ -186,7 +187,7 @@ static void room_ask_and_close(struct stage *stage, uint32_t member, uint32_t fr
 
 static void ended_questions_and_families_pass_through_without_end(void **state) {
     (void)state;
-    struct stage stage = stage_new(4);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, 4);
     struct question_id kept, canary;
     assert_int_equal(stage_say(&stage, 1, make_ask("another member's", 2, MODE_POOL), &kept), STATUS_OK);
     assert_int_equal(stage_say(&stage, 1, make_close(kept), NULL), STATUS_OK);
@@ -348,7 +349,7 @@ static void deadlines_that_fall_together_end_in_steps(void **state) {
 
 static void a_lost_weight_reaches_the_questions_that_rest_on_it_and_no_others(void **state) {
     (void)state;
-    struct stage stage = stage_new(4);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, 4);
     struct item reveal = {.kind = ITEM_REVEAL};
     struct question_id resting, other;
     assert_int_equal(stage_say(&stage, 0, room_standing("resting", DAY_US), &resting), STATUS_OK);
@@ -392,7 +393,7 @@ static struct item room_any_item(struct stage *stage, struct prng *prng, uint32_
 static void a_crowded_group_keeps_its_promises_whatever_happens(void **state) {
     (void)state;
     struct prng prng = seeded_prng();
-    struct stage stage = stage_new(5);
+    struct stage stage = stage_under(WORLD_PANEL_RULES, 5);
     uint64_t refused = 0;
     room_vote(&stage, room_change((struct reconfigure){.change = CHANGE_BUDGET, .budget = STATE_BYTES_MIN}));
     stage_wait(&stage, 1);

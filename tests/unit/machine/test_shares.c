@@ -66,7 +66,7 @@ static void families_beyond_the_work_of_a_block_can_be_closed_in_the_next(void *
 
 static void another_key_changes_the_tables_but_not_the_root(void **state) {
     (void)state;
-    struct world *plain = shares_begin(RULES_NEWEST), *keyed = world_new(&plain->genesis, book);
+    struct world *plain = shares_begin(WORLD_PANEL_RULES), *keyed = world_new(&plain->genesis, book);
     const struct machine *a = plain->machine, *b = keyed->machine;
     const struct item ask = make_ask("keyed", 2, MODE_POOL);
     const struct item tell = make_tell(book_item_of(book, 0, &ask), "seen", 1);

@@ -108,6 +108,7 @@ static void run_seed(uint64_t seed, uint32_t blocks, struct snapshot_test_seen *
     uint32_t members = 4 + (uint32_t)prng_below(&prng, 6);
     uint64_t interval = prng_chance(&prng, 1, 8) ? SNAPSHOT_INTERVAL : 1 + prng_below(&prng, 24);
     world_genesis(members, STATE_BYTES_MIN * 4, &genesis);
+    if (seed % 2 == 0) genesis.rules = WORLD_PANEL_RULES;
     genesis.vacant = members > 4 ? (uint32_t)prng_below(&prng, members - 4) : 0;
     struct workload *workload = workload_new(members, seed);
     struct world *lead = world_new_with_interval(&genesis, workload->book, interval);

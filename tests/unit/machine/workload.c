@@ -85,6 +85,10 @@ static void workload_ask(struct workload *w, uint32_t member) {
     if (is_panel && chance(w, 1, 2)) item.ask.family = slice_of_text(families[member % 3]);
     if (w->rules >= RULES_TERMS) item.ask.min_support = w->questions_count % 4;
     if (chance(w, 1, 3)) give_purpose(w, &item.ask);
+    if (item.ask.mode == MODE_PANEL && w->rules >= RULES_NO_PANELS) {
+        item.ask.mode = MODE_POOL;
+        item.ask.family = slice_of(NULL, 0);
+    }
     *question = (struct workload_question){
         .asker = member, .hypotheses = hypotheses, .is_panel = is_panel, .is_number = item.ask.about.is_number};
     question->is_committed = chance(w, 1, 2);

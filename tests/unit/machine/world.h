@@ -5,6 +5,9 @@
 #include "base/prng.h"
 #include "machine/machine.h"
 
+/* The last rules under which a panel can be asked. */
+enum { WORLD_PANEL_RULES = RULES_NO_PANELS - 1 };
+
 /* The script: every batch ever made, in the order of making. Shared by the machines of a test. */
 struct world_made {
     struct machine_batch batch;

@@ -307,7 +307,7 @@ static void a_replayed_void_batch_does_not_undo_a_retraction(void **state) {
     faulty_begin(4, 0);
     cluster_start(cluster, LIAR, MEMORY_WHOLE);
     cluster_run(cluster, SECOND);
-    question = cluster_ask(cluster, 1, MODE_PANEL, 1000 * SECOND);
+    question = cluster_ask(cluster, 1, MODE_POOL, 1000 * SECOND);
     faulty_draft(0, "forgotten", &batch);
     forge_sign(cluster, &batch);
     cluster_lose_ledger(cluster, 0);

@@ -101,7 +101,7 @@ static void two_members_down_then_nothing_is_final_until_one_is_back(void **stat
 /* In an idle group block time stands still; whoever's clock passes the end of a window writes an empty batch. */
 static void window_ends_in_an_idle_cluster_then_empty_batches_get_there(void **state) {
     (void)state;
-    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new_by(RULES_NO_PANELS - 1);
     struct question_id question = cluster_ask(cluster, 0, MODE_PANEL, 3000000);
     for (uint32_t m = 0; m < 3; m++) assert_int_equal(cluster_tell(cluster, m, question, "seen"), STATUS_OK);
     cluster_settle(cluster, 1000000);

@@ -207,8 +207,7 @@ static void start_test_tell_story(uint64_t seed) {
     struct test_cluster *cluster = story.cluster =
         cluster_new_with(THRESHOLD_DEFAULT, CLUSTER_MEMBERS, 0, start_test_snapshots_often);
     uint32_t quick = 0;
-    for (uint32_t i = 0; i < QUESTIONS; i++)
-        story.questions[i] = cluster_ask(cluster, i, i == 0 ? MODE_POOL : MODE_PANEL, 20000);
+    for (uint32_t i = 0; i < QUESTIONS; i++) story.questions[i] = cluster_ask(cluster, i, MODE_POOL, 20000);
     for (uint32_t i = 0; i < STEPS; i++) {
         start_test_step(&story);
         if (i % 10 == 9) quick += compare(cluster, anybody(&story));

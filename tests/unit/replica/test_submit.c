@@ -34,7 +34,7 @@ static enum status submit_test_tell(struct test_cluster *cluster, struct questio
 
 static void what_execution_would_refuse_then_refused_at_the_door(void **state) {
     (void)state;
-    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new_by(RULES_NO_PANELS - 1);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     struct question_id panel = cluster_ask(cluster, 1, MODE_PANEL, 1000000000);
     struct question_id unknown = {{1}};

@@ -107,7 +107,7 @@ static void saved_at_random_heights_then_goes_on_the_same(void **state) {
     (void)state;
     static uint8_t first[BYTES_MAX], second[BYTES_MAX];
     for (uint64_t seed = 1; seed <= 8; seed++) {
-        save_test_rules = seed <= 4 ? RULES_NEWEST : RULES_FIRST;
+        save_test_rules = seed <= 4 ? RULES_NO_PANELS - 1 : RULES_FIRST;
         struct test_crowd *crowd = crowd_new(MEMBERS, 2, 2 * SPREAD, seed);
         struct standing *standings[2] = {save_test_fresh(), NULL};
         bool enhanced = false;

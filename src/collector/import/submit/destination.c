@@ -20,10 +20,6 @@ static int64_t destination_amount(const json_t *object, const char *name, int64_
     return llround(json_number_value(json_object_get(object, name)) * (double)unit);
 }
 
-static bool destination_is_pool(const struct destination *destination) {
-    return strcmp(destination->wish->mode, "pool") == 0;
-}
-
 static int64_t destination_wished_lifetime_s(const struct import_wish *wish) {
     return (int64_t)(wish->lifetime_s > 0 ? wish->lifetime_s : QUESTION_DURATION_MAX_US / 1000000);
 }
@@ -35,7 +31,7 @@ static int64_t destination_lifetime_s(const json_t *object) {
 
 static bool destination_is_default(const struct destination *destination) {
     const struct model *model = destination->model;
-    return destination_is_pool(destination) && destination->wish->rho_thousandths == WISH_RHO_THOUSANDTHS &&
+    return destination->wish->rho_thousandths == WISH_RHO_THOUSANDTHS &&
            destination->wish->lifetime_s == WISH_LIFETIME_S && model->hypotheses_count == 2 &&
            strcmp(model->hypotheses[0], "malicious") == 0 && strcmp(model->hypotheses[1], "benign") == 0;
 }
@@ -78,7 +74,7 @@ enum marking destination_marking_of(const struct destination *destination, const
 static const char *destination_conflict(const struct destination *destination, const json_t *topic) {
     const struct import_wish *wish = destination->wish;
     if (destination_fit(destination, topic) == FIT_NONE) return "other hypotheses than the model";
-    if (wish->has_mode && strcmp(wish->mode, reply_text(topic, "mode", "")) != 0) return "another --mode";
+    if (wish->has_mode && strcmp("pool", reply_text(topic, "mode", "")) != 0) return "another --mode";
     if (wish->has_rho && wish->rho_thousandths != destination_amount(json_object_get(topic, "terms"), "rho", 1000))
         return "another --rho";
     if (wish->has_lifetime && destination_wished_lifetime_s(wish) != destination_lifetime_s(topic))
@@ -191,8 +187,8 @@ bool destination_has_terms(const struct destination *destination, const json_t *
     bool is_hidden = json_is_null(terms);
     if (!is_hidden && !destination_has_usual_terms(belief, terms, is_pool)) return false;
     if (!wish->asks) return true;
-    if (is_pool != destination_is_pool(destination) || reply_text(belief, "family", NULL) != NULL) return false;
-    if (is_pool && !is_hidden && destination_amount(terms, "rho", 1000) != wish->rho_thousandths) return false;
+    if (!is_pool) return false;
+    if (!is_hidden && destination_amount(terms, "rho", 1000) != wish->rho_thousandths) return false;
     return destination->rules < RULES_SUBJECTS ||
            (reply_text(belief, "subject", NULL) != NULL && json_is_object(standing) &&
             destination_lifetime_s(standing) == destination_wished_lifetime_s(wish));
@@ -205,9 +201,9 @@ json_t *destination_ask(const struct destination *destination, struct slice subj
     for (uint32_t i = 0; i < destination->model->hypotheses_count; i++)
         MUST(json_array_append_new(hypotheses, json_string(destination->model->hypotheses[i])));
     json_t *ask = json_pack("{s:s%+,s:o,s:s}", "title", subject.data, subject.bytes, marking_title_ending(marking),
-                            "hypotheses", hypotheses, "mode", wish->mode);
+                            "hypotheses", hypotheses, "mode", "pool");
     (void)snprintf(rho, sizeof rho, "%d.%03d", (int)wish->rho_thousandths / 1000, (int)wish->rho_thousandths % 1000);
-    if (destination_is_pool(destination)) evidence_set_text(ask, "rho", rho);
+    evidence_set_text(ask, "rho", rho);
     if (destination->rules < RULES_SUBJECTS) return ask;
     MUST(json_object_set_new(ask, "subject", json_stringn((const char *)subject.data, subject.bytes)));
     MUST(json_object_set_new(ask, "standing", json_true()));

@@ -15,7 +15,6 @@ struct import_wish {
     bool asks;           /* new subjects and questions may be created */
     const char *topic;   /* nothing may go elsewhere; NULL: none was named */
     enum marking widest; /* the strictest marking that is shared */
-    const char *mode;
     int64_t rho_thousandths;
     uint64_t lifetime_s;                  /* 0: forever */
     uint64_t for_s;                       /* how long a report in the topic counts; 0: its lifetime */

@@ -281,6 +281,6 @@ void dossiers_drop_held(struct dossiers *dossiers, uint64_t *known) {
 void dossiers_settle(const struct dossiers *dossiers, struct dossier *dossier) {
     const struct import_wish *wish = dossiers->destination->wish;
     bool stands = dossiers->destination->rules >= RULES_SUBJECTS;
-    dossier->replaces = stands && strcmp(wish->mode, "pool") == 0;
+    dossier->replaces = stands;
     dossier->lifetime_s = stands ? (int64_t)wish->lifetime_s : 0;
 }
