@@ -13,8 +13,6 @@ JOBS   ?=
 SEEDS  ?= 100
 # A pattern for the names of the tests that `make seeds` runs; empty: all seeded ones.
 TESTS  ?=
-# A folder with labels.csv and truth.csv for `make lab`; empty: none.
-LABELS ?=
 # Minutes that the soak runs.
 M      ?= 10
 # The seed of all tests; empty: a fixed one, and in release-check a new one.
@@ -304,9 +302,8 @@ planted-bugs: ## plant known bugs, one at a time; the simulator has to find each
 	@$(NINJA) $(BUILD)-planted-bugs tests/scenario/simulate
 	@scripts/planted-bugs $(BUILD)-planted-bugs/tests/scenario/simulate $(PLANTED) $(if $(JOBS),--jobs $(JOBS))
 
-lab: all ## run every attack on the belief and check its bounds (two hours of one core; LABELS=FOLDER adds crowd labels)
-	@test -n "$(LABELS)" || echo "skipped: real answers: LABELS is not set"
-	@scripts/lab $(BUILD)/credimus $(BUILD) $(LABELS)
+lab: all ## run every attack on the belief and check its bounds (an hour of one core)
+	@scripts/lab $(BUILD)/credimus $(BUILD)
 
 arm64: all ## cross-build for arm64; under qemu-user, run the vectors and replay a ledger to this machine's roots (minutes)
 	$(ENSURE) arm64

@@ -3,7 +3,7 @@
  *     bench/machine [MEMBERS [REPORTS [QUESTIONS [BLOCKS]]]]     default 16 members, a million reports, one question
  * A block has a batch of each member, a batch 500 tells of two hypotheses. What is timed is the execution of blocks, from
  * encoded items to the checkpoint; making the items is not. The last tenth against the first shows whether a report
- * costs more as history grows. First in panels, where all report on the same observations, then in pools and trimmed questions, whose evidence stays open, so
+ * costs more as history grows. It does so in pools and trimmed questions, whose evidence stays open, so
  * that the state has all of it. With several questions the tells go to one after the other. With BLOCKS the questions stand, and what was
  * told so many blocks ago counts no more. Nothing here passes or fails. */
 #include <inttypes.h>
@@ -27,8 +27,7 @@ enum { TELLS = 500, TENTH = 10 };
 /* What everybody tells about the observations of one block; the truth is a coin, so that no verdict comes. */
 static void bench_machine_draw(struct prng *prng, uint32_t members, int64_t *ret_loglik) {
     for (uint32_t i = 0; i < TELLS; i++)
-        evidence_draw(prng, EVIDENCE_GAUSSIAN, members, 2, (uint32_t)prng_below(prng, 2),
-                      ret_loglik + (size_t)i * members * 2);
+        evidence_draw(prng, members, 2, (uint32_t)prng_below(prng, 2), ret_loglik + (size_t)i * members * 2);
 }
 
 static void name_of(uint32_t block, uint32_t i, char ret_name[32]) {
@@ -56,7 +55,7 @@ static struct question_id bench_machine_ask(struct group *group, const struct be
     item.ask.hypotheses_count = 2;
     item.ask.hypotheses[0] = slice_of_text("first");
     item.ask.hypotheses[1] = slice_of_text("second");
-    item.ask.cap = evidence_spread(EVIDENCE_GAUSSIAN);
+    item.ask.cap = EVIDENCE_SPREAD_QUANTA;
     item.ask.decide_at = PARAMETER_LIMIT_QUANTA;
     item.ask.window_us = load->lifetime > 0 ? BLOCK_US : 1000000;
     if (mode_is_trimmed(load->mode)) {
@@ -170,7 +169,7 @@ static void run_question(uint32_t members, uint32_t blocks, int64_t *loglik) {
     CHECK(memory != NULL);
     pool_init(&pool, memory, POOL_BYTES);
     for (uint32_t m = 0; m < members; m++) weights[m] = HUBER_WEIGHT_ONE;
-    parameters.cap = evidence_spread(EVIDENCE_GAUSSIAN);
+    parameters.cap = EVIDENCE_SPREAD_QUANTA;
     MUST(question_create(&pool, &parameters, 1, &question));
     struct question_context context = {
         .members = members, .heads = members, .quorum = quorum_size(members, THRESHOLD_DEFAULT), .weights = weights};

@@ -1,8 +1,5 @@
 # Benchmarks (docs/trust/PERFORMANCE.md): they pass or fail nothing. `make bench` runs them through scripts/bench.
 bench_micro = executable('bench_micro', 'micro.c', dependencies: [wire_dep, crypto_dep, base_dep], build_by_default: false)
-# What the tables of src/testing/lab/README.md, "Detectors", are printed by.
-bench_detectors = executable('bench_detectors', 'detectors.c',
-  dependencies: [standing_dep, belief_dep, base_dep, compiler.find_library('m')], build_by_default: false)
 # The crowd of bench/followers.py.
 bench_followers = executable('bench_followers', 'followers.c', build_by_default: false)
 bench_machine = executable('bench_machine', 'machine.c', dependencies: [lab_dep], build_by_default: false)

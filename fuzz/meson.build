@@ -45,7 +45,6 @@ fuzz_targets = {
     'link_args': ['-Wl,--wrap=ed25519_verify,--wrap=ed25519_sign,--wrap=ed25519_key_check_stored,--wrap=second_signature_put']},
   'fuzz_host_settings': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_item': {'sources': [], 'dependencies': [wire_dep]},
-  'fuzz_labels': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_json_lines': {'sources': [], 'dependencies': [reader_dep]},
   'fuzz_layouts': {'sources': [], 'dependencies': [reader_dep]},
   'fuzz_workbook': {'sources': [], 'dependencies': [reader_dep]},

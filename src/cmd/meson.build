@@ -14,7 +14,7 @@ cmd_library_sources = files(
   # Try it on one machine.
   'try/demo.c', 'try/demo_alone.c', 'try/demo_coin.c', 'try/demo_group.c', 'try/demo_host.c', 'try/demo_list.c', 'try/demo_live.c',
   'try/demo_digits.c', 'try/demo_models.c', 'try/demo_questions.c', 'try/demo_screen.c', 'try/demo_story.c',
-  'try/lab.c', 'try/labels.c', 'try/memory_disk.c',
+  'try/lab.c', 'try/memory_disk.c',
   'try/processes.c', 'try/quorum.c', 'try/sim.c', 'try/testnet.c', 'try/testnet_up.c',
   # Found a group and change its members.
   'group/card.c', 'group/fingerprint.c', 'group/group.c', 'group/group_about.c', 'group/joining.c', 'group/key.c',

@@ -9,8 +9,7 @@
 #include "lab/common_sources.h"
 #include "lab/first_asker.h"
 #include "lab/lists.h"
-#include "lab/precision.h"
-#include "lab/sweep.h"
+#include "lab/pools.h"
 #include "lab/verdicts.h"
 
 enum { ABOUT_BYTES = 160 };
@@ -19,18 +18,16 @@ enum bound { AT_MOST, AT_LEAST, BELOW };
 /* Measurements shared by several bounds. */
 struct bench {
     bool is_full;
-    bool has_sweep;
-    uint64_t verdicts;
-    uint64_t decided;
-    struct lab_check_verdicts {
-        uint64_t wrong;
-        uint64_t decided;
-    } by_margin, by_support; /* at 32 % */
-    uint64_t loaded;         /* these three up to 32 % */
-    uint64_t loaded_won;
-    double liars_share;
-    uint64_t broken;
-    uint32_t lowest_honest;
+    struct lab_check_pools {
+        uint32_t runs;
+        uint32_t overrated;
+        uint32_t lowest_honest;
+        uint32_t decided; /* the rest is of the runs in which fewer than a third lie */
+        uint32_t wrong;
+        uint32_t loaded;
+        uint32_t loaded_won;
+        double liars_share;
+    } pools;
     struct list_figures lists;
     struct common_figures common;
     struct verdicts_summary wagers;
@@ -45,67 +42,31 @@ static void lab_check_describe(char ret_about[ABOUT_BYTES], const char *format, 
     va_end(arguments);
 }
 
-static uint64_t lab_check_quick_or_full(const struct bench *bench, uint64_t quick, uint64_t full) {
-    return bench->is_full ? full : quick;
+static void lab_check_add_pools(struct lab_check_pools *pools, const struct pools_play *play) {
+    const struct pools_outcome outcome = pools_run(play);
+    pools->overrated += outcome.overrated;
+    if (pools->runs++ == 0 || outcome.lowest_honest < pools->lowest_honest)
+        pools->lowest_honest = outcome.lowest_honest;
+    if (3 * play->liars >= play->members) return;
+    pools->decided += outcome.right + outcome.wrong;
+    pools->wrong += outcome.wrong;
+    pools->loaded += outcome.loaded;
+    pools->loaded_won += outcome.loaded_won;
+    pools->liars_share = fmax(pools->liars_share, outcome.liars_share);
 }
 
-static void lab_check_add(struct bench *bench, const struct lab_figures *figures, uint32_t percent,
-                          struct lab_check_verdicts *at_32) {
-    bench->verdicts += figures->questions;
-    bench->decided += figures->right + figures->wrong;
-    bench->broken += figures->broken;
-    if (figures->lowest_honest < bench->lowest_honest) bench->lowest_honest = figures->lowest_honest;
-    if (percent > 32) return;
-    bench->loaded += figures->loaded;
-    bench->loaded_won += figures->loaded_won;
-    bench->liars_share = fmax(bench->liars_share, figures->liars_share);
-    if (percent < 32) return;
-    at_32->wrong += figures->wrong;
-    at_32->decided += figures->right + figures->wrong;
-}
-
-/* All attacks, at all fractions, in both modes: for margins, verdicts and weights. */
-static void sweep_of(struct bench *bench, uint32_t members, uint64_t seeds) {
-    struct sweep_plan plan = {
-        .members = {.count = 1, .values = {members}},
-        .hypotheses = {.count = 2, .values = {2, 4}},
-        .percents = {.count = 6, .values = {0, 10, 25, 32, 40, 49}},
-        .panel = true,
-        .pool = true,
-        .panels = lab_check_quick_or_full(bench, 48, 400),
-        .seeds = seeds,
-        .seed = 1,
-    };
-    for (const struct lab_attack *attack; (attack = attack_at(plan.attacks_count)) != NULL; plan.attacks_count++)
-        plan.attacks[plan.attacks_count] = attack;
-    struct sweep sweep = sweep_run(&plan, NULL, NULL);
-    for (size_t i = 0; i < sweep.count; i++) {
-        lab_check_add(bench, &sweep.cells[i].figures, sweep.cells[i].config.percent, &bench->by_margin);
-        lab_check_add(bench, &sweep.cells[i].by_support, sweep.cells[i].config.percent, &bench->by_support);
-    }
-    sweep_free(&sweep);
-}
-
-static void sweep_all(struct bench *bench) {
-    if (bench->has_sweep) return;
-    bench->has_sweep = true;
-    bench->lowest_honest = UINT32_MAX;
-    sweep_of(bench, 16, lab_check_quick_or_full(bench, 1, 5));
-    if (bench->is_full) sweep_of(bench, 100, 1);
-}
-
-static struct lab_config config_of(uint32_t members, const char *attack, uint64_t panels) {
-    return (struct lab_config){.attack = attack == NULL ? NULL : attack_find(attack),
-                               .members = members,
-                               .hypotheses = 2,
-                               .percent = 32,
-                               .panels = panels};
-}
-
-static struct lab_figures lab_check_runs(const struct lab_config *config, uint64_t seeds) {
-    struct lab_figures figures = lab_figures_none();
-    for (uint64_t seed = 1; seed <= seeds; seed++) lab_run(config, seed, &figures);
-    return figures;
+/* All attacks by up to 7 of 16 members, with two and four hypotheses, by margin and by support. */
+static const struct lab_check_pools *lab_check_pools(struct bench *bench) {
+    struct pools_play play = {.members = 16, .questions = bench->is_full ? 400 : 16, .rounds = POOLS_ROUNDS};
+    if (bench->pools.runs > 0) return &bench->pools;
+    for (play.attack = 0; play.attack < POOLS_ATTACKS; play.attack++)
+        for (play.liars = 1; play.liars <= 7; play.liars += 2)
+            for (uint32_t kind = 0; kind < 4; kind++, play.seed++) {
+                play.hypotheses = kind < 2 ? 2 : 4;
+                play.by_support = kind % 2 == 1;
+                lab_check_add_pools(&bench->pools, &play);
+            }
+    return &bench->pools;
 }
 
 /* What each bound measures. */
@@ -136,214 +97,80 @@ static double lab_check_coin_rounds(struct bench *bench, char ret_about[ABOUT_BY
     return bench->wagers.independent_flips;
 }
 
-static double broken_margins(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    sweep_all(bench);
-    lab_check_describe(ret_about, "of %llu verdicts, %llu decided", (unsigned long long)bench->verdicts,
-                       (unsigned long long)bench->decided);
-    return (double)bench->broken;
+static double lab_check_overrated(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    lab_check_describe(ret_about, "in %u runs, up to 7 of 16 lie", lab_check_pools(bench)->runs);
+    return bench->pools.overrated;
 }
 
-static double wrong_at_a_third(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    sweep_all(bench);
-    lab_check_describe(ret_about, "of %llu decided", (unsigned long long)bench->by_margin.decided);
-    return (double)bench->by_margin.wrong;
-}
-
-static double lab_check_wrong_by_support(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    sweep_all(bench);
-    lab_check_describe(ret_about, "of %llu decided", (unsigned long long)bench->by_support.decided);
-    return (double)bench->by_support.wrong;
-}
-
-/* The worst attack, of those that leave every observation its quorum. */
-static double lab_check_decided_by_support(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    const char *worst = "none";
-    double least = 0;
-    uint32_t counted = 0, all = 0;
-    for (; attack_at(all) != NULL; all++) {
-        struct lab_config config = config_of(16, attack_at(all)->name, 400);
-        config.by_support = true;
-        struct lab_figures figures = lab_check_runs(&config, lab_check_quick_or_full(bench, 1, 20));
-        double share = (double)figures.decided_after_alarm / fmax(1, (double)figures.after_alarm);
-        if (figures.voided == 0 && (counted++ == 0 || share < least)) {
-            least = share;
-            worst = attack_at(all)->name;
-        }
-        lab_figures_free(&figures);
-    }
-    lab_check_describe(ret_about, "5 of 16 lie; %s is the worst of the %u attacks in %u that leave a quorum", worst,
-                       counted, all);
-    return least;
+static double lab_check_pools_wrong(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    lab_check_describe(ret_about, "of %u decided", lab_check_pools(bench)->decided);
+    return bench->pools.wrong;
 }
 
 static double lab_check_loaded_won(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    sweep_all(bench);
-    lab_check_describe(ret_about, "of %llu, up to 32 %% liars", (unsigned long long)bench->loaded);
-    return (double)bench->loaded_won;
+    lab_check_describe(ret_about, "of %u, up to 5 of 16 lie", lab_check_pools(bench)->loaded);
+    return bench->pools.loaded_won;
 }
 
 static double lab_check_liars_share(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    sweep_all(bench);
-    lab_check_describe(ret_about, "over all attacks, up to 32 %% liars");
-    return bench->liars_share;
+    lab_check_describe(ret_about, "over all attacks, up to 5 of 16 lie");
+    return lab_check_pools(bench)->liars_share;
 }
 
 static double lowest_weight(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    sweep_all(bench);
-    lab_check_describe(ret_about, "over all attacks and fractions; 13107 of 65536 is a fifth");
-    return bench->lowest_honest;
+    lab_check_describe(ret_about, "over all attacks, up to 7 of 16 lie; %d of 65536 is a fifth", POOLS_WEIGHT_MIN);
+    return lab_check_pools(bench)->lowest_honest;
 }
 
-static double efficiency_of(const struct bench *bench, enum estimator estimator, char ret_about[ABOUT_BYTES]) {
-    struct lab_config config = config_of(16, NULL, lab_check_quick_or_full(bench, 20000, 100000));
-    struct lab_figures figures = lab_check_runs(&config, 1);
-    double shares = figures.estimates[ESTIMATOR_MEAN].squares / figures.estimates[estimator].squares;
-    lab_check_describe(ret_about, "%llu observations, 16 members, cap of one spread",
-                       (unsigned long long)figures.panels);
-    lab_figures_free(&figures);
-    return shares;
-}
-
-static double lab_check_efficiency(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return efficiency_of(bench, ESTIMATOR_HUBER, ret_about);
-}
-
-static double efficiency_with_standing(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return efficiency_of(bench, ESTIMATOR_MACHINE, ret_about);
+/* One question that is never decided, before any weight has changed. */
+static struct pools_play lab_check_endless(enum pools_attack attack, uint32_t rounds, uint64_t seed) {
+    return (struct pools_play){.attack = attack,
+                               .members = 16,
+                               .liars = 4,
+                               .hypotheses = 2,
+                               .questions = 1,
+                               .rounds = rounds,
+                               .is_endless = true,
+                               .seed = seed};
 }
 
 static double unlike_textbook(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    uint64_t unlike = 0;
-    uint64_t questions = 0;
-    for (uint32_t k = 2; k <= 4; k += 2) {
-        struct lab_config config = config_of(16, NULL, lab_check_quick_or_full(bench, 200, 5000));
-        config.hypotheses = k;
-        config.is_pool = true;
-        config.cap = PARAMETER_LIMIT_QUANTA;
-        struct lab_figures figures = lab_check_runs(&config, 1);
-        unlike += figures.unlike_sum;
-        questions += figures.questions;
-        lab_figures_free(&figures);
+    const uint32_t pools = bench->is_full ? 2000 : 100;
+    uint32_t unlike = 0;
+    for (uint32_t seed = 0; seed < pools; seed++) {
+        struct pools_play play = lab_check_endless(POOLS_IDLE, 1 + seed % 3, seed);
+        play.hypotheses = 2 + seed % 2 * 2;
+        play.is_uncapped = true;
+        unlike += pools_run(&play).unlike_sum;
     }
-    lab_check_describe(ret_about, "of %llu pools, k = 2 and 4", (unsigned long long)questions);
-    return (double)unlike;
+    lab_check_describe(ret_about, "of %u pools, k = 2 and 4", pools);
+    return unlike;
 }
 
-/* Runs the same evidence with and without the attack. No lie, silence or flood may move the lead outside the honest
- * run's interval for that many members. */
-static uint64_t leads_out_of_range(const struct lab_config *config, uint64_t seed) {
-    struct lab_config honest = *config;
-    honest.attack = attack_find("idle");
-    struct lab_figures range = lab_figures_none();
-    struct lab_figures lied = lab_figures_none();
-    lab_run(&honest, seed, &range);
-    lab_run(config, seed, &lied);
-    bool is_out = lied.lead < range.lowest_lead || lied.lead > range.highest_lead;
-    lab_figures_free(&range);
-    lab_figures_free(&lied);
-    return is_out;
-}
-
+/* The same evidence with and without the attack. No lie, silence or flood may move the lead outside the honest run's interval for
+ * that many members. */
 static double pools_out_of_range(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    uint64_t seeds = lab_check_quick_or_full(bench, 4, 100);
-    uint64_t out = 0;
-    uint64_t pools = 0;
-    for (uint32_t a = 0; attack_at(a) != NULL; a++) {
-        for (uint64_t seed = 1; seed <= seeds; seed++) {
-            struct lab_config config = config_of(16, attack_at(a)->name, 1 + seed % 3);
-            config.percent = 25;
-            config.is_pool = true;
-            config.is_endless = true;
-            out += leads_out_of_range(&config, seed);
-            pools++;
-        }
+    const uint32_t pools = POOLS_ATTACKS * (bench->is_full ? 100 : 4);
+    uint32_t out = 0;
+    for (uint32_t seed = 0; seed < pools; seed++) {
+        struct pools_play play = lab_check_endless(POOLS_IDLE, 1 + seed / POOLS_ATTACKS % 3, seed);
+        const struct pools_outcome honest = pools_run(&play);
+        play.attack = (enum pools_attack)(seed % POOLS_ATTACKS);
+        const int64_t lead = pools_run(&play).lead;
+        out += lead < honest.lowest_lead || lead > honest.highest_lead;
     }
-    lab_check_describe(ret_about, "of %llu pools, all attacks, 4 of 16 members lie", (unsigned long long)pools);
-    return (double)out;
+    lab_check_describe(ret_about, "of %u pools, all attacks, 4 of 16 members lie", pools);
+    return out;
 }
 
-/* The same evidence with and without the drip; 5 of 16 members drip on each observation. */
+/* Rounding must not multiply tiny lies, even where no cap stops them. */
 static double lab_check_drip(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    struct lab_config config = config_of(16, "drip-quantum", lab_check_quick_or_full(bench, 2000, 20000));
-    config.is_endless = true;
-    struct lab_figures with = lab_check_runs(&config, 1);
-    config.attack = attack_find("idle");
-    struct lab_figures without = lab_check_runs(&config, 1);
-    uint64_t dripped = config.panels * with.liars;
-    double moved = fabs((double)(without.lead - with.lead)) / (double)QUANTA_PER_NAT;
-    lab_check_describe(ret_about, "after %llu reports with a quantum more", (unsigned long long)dripped);
-    lab_figures_free(&with);
-    lab_figures_free(&without);
-    return moved * 1e5 / (double)dripped;
-}
-
-/* Tiny lies never have more effect than their sum. */
-static double lab_check_imprecise(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    lab_check_describe(ret_about, "of %u, amounts from 1e-13 nat up", precision_rows());
-    return precision_run(NULL, bench->is_full, NULL, NULL);
-}
-
-static double finer_taken(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    struct lab_config config = config_of(16, "drip-1e-13", lab_check_quick_or_full(bench, 50, 500));
-    struct lab_figures figures = lab_check_runs(&config, 1);
-    uint64_t tried = figures.panels * figures.liars;
-    lab_check_describe(ret_about, "of %llu with 13 decimals", (unsigned long long)tried);
-    double taken = (double)(tried - figures.door);
-    lab_figures_free(&figures);
-    return taken;
-}
-
-static double delay_of(const char *attack, uint32_t members, uint64_t panels, uint64_t seeds,
-                       char ret_about[ABOUT_BYTES]) {
-    struct lab_config config = config_of(members, attack, panels);
-    struct lab_figures figures = lab_check_runs(&config, seeds);
-    uint64_t delay = lab_median_delay(&figures);
-    lab_check_describe(ret_about, "%u members, %llu of %llu liars alarmed within %llu", members,
-                       (unsigned long long)figures.liars_alarmed, (unsigned long long)figures.liars,
-                       (unsigned long long)panels);
-    lab_figures_free(&figures);
-    return delay == UINT64_MAX ? INFINITY : (double)delay;
-}
-
-static double delay_spread_16(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return delay_of("bias-1", 16, 600, lab_check_quick_or_full(bench, 3, 40), ret_about);
-}
-static double delay_half_16(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return delay_of("bias-1/2", 16, 600, lab_check_quick_or_full(bench, 3, 40), ret_about);
-}
-static double delay_spread_100(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return delay_of("bias-1", 100, lab_check_quick_or_full(bench, 150, 600), lab_check_quick_or_full(bench, 1, 10),
-                    ret_about);
-}
-static double delay_half_100(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return delay_of("bias-1/2", 100, lab_check_quick_or_full(bench, 450, 600), lab_check_quick_or_full(bench, 1, 10),
-                    ret_about);
-}
-
-/* Honest members with any alarm, per 1000 members and 10^4 observations. */
-static double lab_check_suspected(const struct bench *bench, uint32_t members, enum evidence_kind kind,
-                                  char ret_about[ABOUT_BYTES]) {
-    uint64_t panels = lab_check_quick_or_full(bench, 1000, 10000);
-    struct lab_config config = config_of(members, NULL, panels);
-    config.evidence = kind;
-    struct lab_figures figures = lab_check_runs(&config, bench->is_full ? 1 + 1600 / members : 2);
-    double thousands = (double)figures.honest / 1000 * (double)panels / 10000;
-    lab_check_describe(ret_about, "%s, %u members: %llu of %llu in %llu observations", evidence_name(kind), members,
-                       (unsigned long long)figures.honest_alarmed, (unsigned long long)figures.honest,
-                       (unsigned long long)panels);
-    double share = (double)figures.honest_alarmed / thousands;
-    lab_figures_free(&figures);
-    return share;
-}
-
-static double suspected_16(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return lab_check_suspected(bench, 16, EVIDENCE_GAUSSIAN, ret_about);
-}
-static double suspected_100(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return lab_check_suspected(bench, 100, EVIDENCE_GAUSSIAN, ret_about);
-}
-static double suspected_labels(struct bench *bench, char ret_about[ABOUT_BYTES]) {
-    return lab_check_suspected(bench, 16, EVIDENCE_LABELS, ret_about);
+    struct pools_play play = lab_check_endless(POOLS_IDLE, bench->is_full ? 500 : 50, 1);
+    play.is_uncapped = true;
+    const int64_t honest = pools_run(&play).lead;
+    play.attack = POOLS_DRIP;
+    lab_check_describe(ret_about, "after %u reports with a quantum more", play.rounds * play.liars);
+    return fabs((double)(honest - pools_run(&play).lead)) / (play.rounds * play.liars);
 }
 
 static const struct list_figures *lab_check_lists(struct bench *bench, char ret_about[ABOUT_BYTES]) {
@@ -432,27 +259,14 @@ static const struct lab_check_row {
     {"coin: share of right verdicts", lab_check_coin_right, AT_LEAST, VERDICTS_RIGHT_SHARE_MIN},
     {"coin: rounds if independent, median", lab_check_coin_rounds, AT_MOST, VERDICTS_INDEPENDENT_FLIPS_MAX},
     {"ploys of the first asker that beat --one-in 99", lab_check_ploys, AT_MOST, 0},
-    {"wrong verdicts, margin or support above the liars", broken_margins, AT_MOST, 0},
-    {"wrong verdicts decided at 32 % liars", wrong_at_a_third, AT_MOST, 0},
-    {"the same by support", lab_check_wrong_by_support, AT_MOST, 0},
-    {"panels decided by support after the first alarm", lab_check_decided_by_support, AT_LEAST, 0.90},
+    {"wrong verdicts, margin or support above the liars", lab_check_overrated, AT_MOST, 0},
+    {"wrong verdicts of pools, liars below a third", lab_check_pools_wrong, AT_MOST, 0},
     {"questions that a liar's prior decided", lab_check_loaded_won, AT_MOST, 0},
     {"highest share of the weight that liars held", lab_check_liars_share, BELOW, 0.5},
-    {"lowest weight of an honest member", lowest_weight, AT_LEAST, 13107},
-    {"efficiency of the location, no liars", lab_check_efficiency, AT_LEAST, 0.90},
-    {"the same with standing", efficiency_with_standing, AT_LEAST, 0.90},
+    {"lowest weight of an honest member", lowest_weight, AT_LEAST, POOLS_WEIGHT_MIN},
     {"beliefs unlike the textbook sum, large cap", unlike_textbook, AT_MOST, 0},
     {"leads of pools outside of the range for the liars", pools_out_of_range, AT_MOST, 0},
-    {"nats moved by 10^5 one-quantum drips", lab_check_drip, BELOW, 1e-4},
-    {"amounts of tiny lies that move more than they say", lab_check_imprecise, AT_MOST, 0},
-    {"reports of 1e-13 nat that were taken", finer_taken, AT_MOST, 0},
-    {"first alarm, bias of one spread, median", delay_spread_16, AT_MOST, 100},
-    {"", delay_spread_100, AT_MOST, 100},
-    {"first alarm, bias of half a spread, median", delay_half_16, AT_MOST, 400},
-    {"", delay_half_100, AT_MOST, 400},
-    {"false alarms a 1000 members and 10^4 observations", suspected_16, BELOW, 1},
-    {"", suspected_100, BELOW, 1},
-    {"", suspected_labels, BELOW, 1},
+    {"quanta that a lie of one quantum moves a lead", lab_check_drip, AT_MOST, 1},
     {"common sources: entries that no two lists have", lab_check_common_invented, AT_MOST, 0},
     {"common sources: share of the entries that is left", lab_check_common_kept, AT_LEAST, 0.75},
     {"subjects blocked without an honest witness", lab_check_list_added, AT_MOST, 0},

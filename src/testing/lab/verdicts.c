@@ -24,10 +24,10 @@ static const char *const biases[] = {"1e-13", "1e-9", "0.001", "0.01", "50"};
 
 /* Playing. */
 
-/* One line of a table: the same flips under each rule. A panel can't fuse a lie that has no flip of the same name. */
+/* One line of a table: the same flips under each rule. */
 static void verdicts_add_line(struct verdicts *verdicts, bool is_coin, bool is_promised_only, struct wager wager) {
     for (wager.rule = 0; wager.rule < WAGER_RULES; wager.rule++) {
-        if ((is_coin && wager.rule == WAGER_PANEL) || (is_promised_only && !wager_is_promised(&wager))) continue;
+        if (is_promised_only && !wager_is_promised(&wager)) continue;
         CHECK(verdicts->count < VERDICTS_CELLS_MAX);
         verdicts->cells[verdicts->count++] = (struct verdicts_cell){.is_coin = is_coin, .wager = wager};
     }
@@ -160,7 +160,7 @@ void verdicts_print_tables(FILE *out, const struct verdicts *verdicts) {
         "A bias that is finer than 1e-9 is refused, and the liars then report 0.\n",
         out);
     (void)fputs("\nquestions without a verdict whose posterior gives the wrong answer 99 %:", out);
-    for (enum wager_rule rule = WAGER_PANEL; rule < WAGER_RULES; rule++)
+    for (enum wager_rule rule = WAGER_POOL; rule < WAGER_RULES; rule++)
         if (is_played[rule])
             (void)fprintf(out, " %s %u%c", wager_rule_name(rule), misled[rule], rule + 1 < WAGER_RULES ? ',' : '\n');
 }

@@ -21,7 +21,7 @@ struct verdicts {
 
 /* Lists the wagers: all, or only those that have a promise. They take minutes if `is_full`, and otherwise seconds. */
 void verdicts_plan(bool is_full, bool is_promised_only, uint64_t seed, struct verdicts *ret_verdicts);
-/* Only the table "bias", for one coin and these sizes in nats, without the older modes. The plan points to the texts. */
+/* Only the table "bias", for one coin and these sizes in nats, without pools. The plan points to the texts. */
 void verdicts_plan_biases(bool is_full, uint64_t seed, const char *const *sizes, size_t count,
                           struct verdicts *ret_verdicts);
 /* Fills in the outcomes. The optional `at` is told how many are done. */

@@ -15,10 +15,8 @@ enum { WAGER_AT_ONCE = 50 };
 #define WAGER_ROUND_US     UINT64_C(1000000)
 #define WAGER_SIGNIFICANCE 1e-4
 
-static const enum question_mode wager_modes[WAGER_RULES] = {[WAGER_PANEL] = MODE_PANEL,
-                                                            [WAGER_POOL] = MODE_POOL,
-                                                            [WAGER_MEDIAN] = MODE_MEDIAN,
-                                                            [WAGER_INDEPENDENT] = MODE_INDEPENDENT};
+static const enum question_mode wager_modes[WAGER_RULES] = {
+    [WAGER_POOL] = MODE_POOL, [WAGER_MEDIAN] = MODE_MEDIAN, [WAGER_INDEPENDENT] = MODE_INDEPENDENT};
 
 const char *wager_rule_name(enum wager_rule rule) {
     return rule == WAGER_SUM ? "sum" : question_mode_name(wager_modes[rule]);
@@ -68,7 +66,6 @@ static void wager_flip(struct wager_game *game, struct wager_question *question,
                    prng_chance(&flips, wager->coin.percent, 100) ? game->worth : -game->worth);
 }
 
-/* Lies are named like the honest flips, so that a panel fuses them with those. */
 static void wager_lie(struct wager_game *game, struct wager_question *question, uint32_t liar, uint32_t round) {
     const struct wager_pace *pace = &game->wager->pace;
     if (round < liar * pace->stagger) return;
@@ -115,7 +112,7 @@ static void wager_ask(struct wager_game *game) {
                                 .mode = mode,
                                 .decide_at = QUESTION_DECIDE_AT_DEFAULT}};
     if (!mode_is_trimmed(mode)) {
-        item.ask.cap = mode == MODE_POOL ? question_pool_cap(item.ask.decide_at) : QUESTION_CAP_DEFAULT;
+        item.ask.cap = question_pool_cap(item.ask.decide_at);
         item.ask.window_us = QUESTION_WINDOW_DEFAULT_US;
     }
     game->group = group_new(game->wager->members);

@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 /* The plain sum is the lab's own. The others are the machine's modes, with their default terms. */
-enum wager_rule { WAGER_SUM, WAGER_PANEL, WAGER_POOL, WAGER_MEDIAN, WAGER_INDEPENDENT, WAGER_RULES };
+enum wager_rule { WAGER_SUM, WAGER_POOL, WAGER_MEDIAN, WAGER_INDEPENDENT, WAGER_RULES };
 const char *wager_rule_name(enum wager_rule rule);
 
 /* What honest members see, and make of it. */

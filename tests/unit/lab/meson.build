@@ -1,6 +1,6 @@
-foreach name : ['attacks', 'check', 'crowd', 'estimators', 'evidence', 'lists', 'models', 'run', 'sensors', 'sweep', 'wager']
+foreach name : ['check', 'lists', 'models', 'pools', 'sensors', 'wager']
   test(name, executable('test_lab_' + name, 'test_' + name + '.c', dependencies: [lab_dep, cmocka]),
-    suite: ['lab'] + (name in ['check', 'crowd', 'lists', 'models', 'sensors', 'wager'] ? ['slow'] : []))
+    suite: ['lab'] + (name == 'pools' ? [] : ['slow']))
 endforeach
 lab_sieges = executable('test_lab_sieges', 'test_sieges.c', dependencies: [lab_dep, cmocka])
 foreach members : ['4', '7', '10', '16']
