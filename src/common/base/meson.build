@@ -1,4 +1,4 @@
-base_sources = ['arena.c', 'bytes.c', 'check.c', 'decimal.c', 'pool.c', 'prng.c', 'size.c', 'status.c', 'upper_bound.c', 'outlet.c']
+base_sources = ['arena.c', 'bytes.c', 'check.c', 'decimal.c', 'fixed.c', 'pool.c', 'prng.c', 'size.c', 'status.c', 'upper_bound.c', 'outlet.c']
 if planted_bugs
   base_sources += 'planted_bug.c'
 endif

@@ -2,8 +2,8 @@
 #ifndef CALIBRATION_CANARIES_H
 #define CALIBRATION_CANARIES_H
 
+#include "base/fixed.h"
 #include "calibration/answers.h"
-#include "calibration/fixed.h"
 
 /* In the order of their questions; borrowed. */
 struct canaries {

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "calibration/fixed.h"
+#include "base/fixed.h"
 #include "calibration/pieces.h"
 
 static uint32_t pair_count(uint32_t members) { return members * (members - 1) / 2; }

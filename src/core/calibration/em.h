@@ -7,8 +7,8 @@
 #ifndef CALIBRATION_EM_H
 #define CALIBRATION_EM_H
 
+#include "base/fixed.h"
 #include "calibration/answers.h"
-#include "calibration/fixed.h"
 
 /* Pseudo-counts of the prior: `right` on the diagonal, `wrong` shared by the other labels; and how many rounds. */
 struct em_stage {

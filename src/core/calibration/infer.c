@@ -10,6 +10,8 @@
 #include "calibration/sharpness.h"
 #include "calibration/temper.h"
 
+_Static_assert(CALIBRATION_ONE == FIXED_ONE, "shares are in Q12");
+
 /* The global candidate goes first if it differs from the local one on more than 1/32 of the questions. */
 enum { STORIES_APART = 32 };
 /* A story is the belief that EM reaches from one start. */

@@ -1,5 +1,5 @@
 calibration_lib = static_library('calibration',
-  'answers.c', 'canaries.c', 'choice.c', 'copies.c', 'em.c', 'fixed.c', 'infer.c', 'report.c', 'skill.c',
+  'answers.c', 'canaries.c', 'choice.c', 'copies.c', 'em.c', 'infer.c', 'report.c', 'skill.c',
   'temper.c', 'sharpness.c',
   include_directories: wing_includes,
   dependencies: [base_dep])

@@ -1,10 +1,10 @@
 #include "standing/penalties.h"
 
 #include "base/check.h"
+#include "base/fixed.h"
 #include "base/heap.h"
 #include "base/limits.h"
 #include "base/num.h"
-#include "standing/sealed_panel.h"
 
 /* A penalty that is due, if there is room for it. */
 struct penalty {

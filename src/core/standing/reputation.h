@@ -19,8 +19,9 @@
 
 #include <stdint.h>
 
+#include "base/fixed.h"
+#include "base/limits.h"
 #include "base/outlet.h"
-#include "standing/sealed_panel.h"
 
 /* Blocks per reputation round, the same as between challenges. */
 #define STANDING_REPUTATION_INTERVAL 64

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/fixed.h"
 #include "base/limits.h"
 
 /* Families with their own detectors; further ones share them, which merges their streams. Family 0 is for questions
@@ -16,9 +17,6 @@
 
 /* Not a copy of anybody's report. */
 #define SEALED_REPORT_ORIGINAL UINT16_MAX
-
-/* Fixed point with 16 fractional bits. */
-#define STANDING_ONE INT32_C(65536)
 
 /* One report on the observation. Vectors are at scale k, centred, as in the question: k values each. */
 struct sealed_report {

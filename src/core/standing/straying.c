@@ -1,7 +1,6 @@
 #include "standing/straying.h"
 
 #include "base/check.h"
-#include "standing/cusum.h"
 #include "wire/field.h"
 #include "wire/terms.h"
 
@@ -35,7 +34,7 @@ void straying_add(struct straying *straying, const struct judged_reading *readin
     struct stray *stray = straying_find(straying, reading);
     if (stray == NULL && !reading->is_miss) return;
     if (stray == NULL) stray = straying_displace(straying, reading);
-    stray->sum = (uint32_t)cusum_add((int32_t)stray->sum, reading->is_miss ? 1 : -1, STRAYING_SUM_MAX);
+    stray->sum = reading->is_miss ? stray->sum + (stray->sum < STRAYING_SUM_MAX) : stray->sum - 1;
     stray->until_us = reading->until_us;
     if (stray->rounds < UINT32_MAX) {
         stray->rounds++;
@@ -53,7 +52,7 @@ uint32_t straying_ratio(const struct straying *straying) {
     uint32_t highest = 0;
     for (uint32_t i = 0; i < STRAYS_MAX; i++)
         if (straying->strays[i].sum > highest) highest = straying->strays[i].sum;
-    return cusum_ratio((int32_t)highest, STRAYING_THRESHOLD);
+    return highest * STANDING_ONE / STRAYING_THRESHOLD;
 }
 
 OUTLET_COVERS(struct stray, 32 + TOPIC_NAME_BYTES_MAX + SUBJECT_BYTES_MAX);

@@ -13,9 +13,9 @@
 #include <cmocka.h>
 
 #include "base/arena.h"
+#include "base/fixed.h"
 #include "base/prng.h"
 #include "calibration/answers.h"
-#include "calibration/fixed.h"
 
 /* Stops a randomised test with the seed that replays it. */
 #define assert_seeded(condition, seed)                                                                               \

@@ -1,4 +1,4 @@
-/* Tests of calibration/fixed.h: the tables against the definition by exact inequalities in integers, and rounding. */
+/* Tests of base/fixed.h: the tables against the definition by exact inequalities in integers, and rounding. */
 #include "fixture.h"
 
 static struct fixed_tables tables;

@@ -9,8 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/fixed.h"
 #include "belief/question.h"
-#include "calibration/fixed.h"
 
 /* No evidence, or only neutral evidence. */
 #define OPINIONS_SILENT UINT8_MAX

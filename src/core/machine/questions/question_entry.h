@@ -7,10 +7,10 @@
 #ifndef MACHINE_ENTRY_H
 #define MACHINE_ENTRY_H
 
+#include "base/fixed.h"
 #include "base/outlet.h"
 #include "base/rules.h"
 #include "belief/question.h"
-#include "calibration/fixed.h"
 #include "machine/accounts.h"
 #include "machine/machine.h"
 #include "standing/dissent.h"

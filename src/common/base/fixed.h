@@ -1,16 +1,18 @@
 /* Integer logarithm, power, root and softmax with 12 fractional bits ("Q12").
  *
- * All machines must round identically, so there is no floating point, even in building the tables. Throughout this
- * room, division and shifts of negative numbers round down. */
-#ifndef CALIBRATION_FIXED_H
-#define CALIBRATION_FIXED_H
+ * All machines must round identically, so there is no floating point, even in building the tables. Throughout,
+ * division and shifts of negative numbers round down. */
+#ifndef BASE_FIXED_H
+#define BASE_FIXED_H
 
 #include <stdint.h>
 
 #include "base/num.h"
-#include "calibration/calibration.h"
 
-enum { FIXED_BITS = 12, FIXED_ONE = CALIBRATION_ONE };
+enum { FIXED_BITS = 12, FIXED_ONE = 1 << FIXED_BITS };
+
+/* Weights, reputations and suspicions are finer, with 16 fractional bits. */
+#define STANDING_ONE INT32_C(65536)
 
 struct fixed_tables {
     uint16_t log[FIXED_ONE]; /* log[m] = floor(2^12 * log2(1 + m / 2^12)), up to the last bit */

@@ -1,6 +1,7 @@
-#include "calibration/fixed.h"
+#include "base/fixed.h"
 
 #include "base/check.h"
+#include "base/limits.h"
 
 enum { ROOT_BITS = 60 }; /* fractional bits of the roots of 1/2 */
 
