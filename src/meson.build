@@ -4,7 +4,7 @@ wings = {
   'common': {'sees': [], 'rooms': ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'text', 'home', 'confine',
     'conformal', 'subject', 'client', 'publish', 'health']},
   'verify': {'sees': ['common'], 'rooms': ['verifier', 'arrays', 'figures', 'library']},
-  'core': {'sees': ['common', 'verify'], 'rooms': ['lane', 'agreement', 'calibration', 'standing', 'partition',
+  'core': {'sees': ['common', 'verify'], 'rooms': ['retired', 'lane', 'agreement', 'standing', 'partition',
     'machine', 'replica']},
   'collector': {'sees': ['common', 'verify'], 'rooms': ['fit', 'reader', 'import']},
   'host': {'sees': ['common', 'verify'], 'rooms': ['fail2ban', 'follow', 'enforce']},

@@ -4,7 +4,7 @@
  * - Rules 1: the original behaviour; the default for a genesis or roster that names none.
  * - Rules 2: lane renewal (wire/renewal.h); certificates need q members with no proof against them, regardless of
  *   weight; earlier snapshots after heavy work; capped sums in pools (belief/questions/capped.c); calibration version 2
- *   (calibration/README.md), which also learns from void observations.
+ *   (retired/calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
  * - Rules 5 to 13: the features named below.

@@ -9,6 +9,6 @@ machine_lib = static_library('machine',
   'questions/opinions.c', 'questions/opposition.c', 'questions/ownerless.c', 'questions/packed_steps.c', 'questions/preview.c', 'questions/question_entry.c',
   'questions/registry.c', 'questions/tracks.c', 'questions/waiting.c', 'questions/watch.c',
   include_directories: wing_includes,
-  dependencies: [base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep, belief_dep, calibration_dep, standing_dep])
+  dependencies: [base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep, belief_dep, retired_dep, standing_dep])
 machine_dep = declare_dependency(link_with: machine_lib, include_directories: wing_includes,
-  dependencies: [base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep, belief_dep, calibration_dep, standing_dep])
+  dependencies: [base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep, belief_dep, retired_dep, standing_dep])

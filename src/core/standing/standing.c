@@ -5,14 +5,14 @@
 #include "base/num.h"
 #include "base/rules.h"
 #include "quorum/quorum.h"
-#include "standing/collusion.h"
-#include "standing/copying.h"
-#include "standing/drift.h"
-#include "standing/omission.h"
+#include "retired/detectors/collusion.h"
+#include "retired/detectors/copying.h"
+#include "retired/detectors/drift.h"
+#include "retired/detectors/omission.h"
+#include "retired/detectors/sign.h"
+#include "retired/detectors/timing.h"
 #include "standing/penalties.h"
-#include "standing/sign.h"
 #include "standing/straying.h"
-#include "standing/timing.h"
 
 /* A fifth of the threshold is noise. Rounded up, so that suspicion is never above four fifths. */
 #define SUSPICION_FROM 13108

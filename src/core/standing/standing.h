@@ -33,8 +33,8 @@
 #include "base/limits.h"
 #include "base/outlet.h"
 #include "quorum/tally.h"
+#include "retired/detectors/sealed_panel.h"
 #include "standing/reputation.h"
-#include "standing/sealed_panel.h"
 
 /* Blocks over which a newcomer earns its second half of weight. */
 #define STANDING_PROBATION_BLOCKS 256

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "calibration/calibration.h"
+#include "retired/calibration/calibration.h"
 
 enum { CASE_ENTRIES_MAX = 1 << 16, CASE_LINE_MAX = 1 << 16 };
 

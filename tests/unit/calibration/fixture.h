@@ -15,7 +15,7 @@
 #include "base/arena.h"
 #include "base/fixed.h"
 #include "base/prng.h"
-#include "calibration/answers.h"
+#include "retired/calibration/answers.h"
 
 /* Stops a randomised test with the seed that replays it. */
 #define assert_seeded(condition, seed)                                                                               \

@@ -3,7 +3,7 @@ foreach name : ['choice', 'copies', 'em', 'fixed', 'infer', 'skill']
     executable('test_calibration_' + name, 'test_' + name + '.c',
       c_args: '-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),
       include_directories: source_root,
-      dependencies: [calibration_dep, cmocka]),
+      dependencies: [retired_dep, cmocka]),
     suite: 'calibration')
 endforeach
 
@@ -11,7 +11,7 @@ endforeach
 if meson.is_cross_build()
   subdir_done()
 endif
-calibrate = executable('calibrate', 'calibrate.c', include_directories: source_root, dependencies: [calibration_dep])
+calibrate = executable('calibrate', 'calibrate.c', include_directories: source_root, dependencies: [retired_dep])
 test('calibration against its oracle', find_program('python3'),
   args: [files('compare.py'), meson.project_source_root() / 'tests' / 'oracle', calibrate.full_path()],
   depends: calibrate, suite: ['calibration', 'slow'])

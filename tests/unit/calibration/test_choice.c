@@ -1,7 +1,7 @@
 /* Tests of calibration/choice.h: scores, rivals, leaks and alarms at their thresholds. */
 #include "fixture.h"
 
-#include "calibration/choice.h"
+#include "retired/calibration/choice.h"
 
 enum { QUESTIONS = 120 };
 

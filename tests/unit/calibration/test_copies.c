@@ -1,7 +1,7 @@
 /* Tests of calibration/copies.h: who is found to copy, and what is left of the voices. */
 #include "fixture.h"
 
-#include "calibration/copies.h"
+#include "retired/calibration/copies.h"
 
 enum { LONG = 192 };
 

@@ -1,7 +1,7 @@
 /* Tests of calibration/em.h: votes, counts and evidence by hand, and where inference ends. */
 #include "fixture.h"
 
-#include "calibration/em.h"
+#include "retired/calibration/em.h"
 
 enum { QUESTIONS = 60 };
 

@@ -1,7 +1,7 @@
 /* Tests of calibration/skill.h: skill by hand-made counts, and who counts as a head. */
 #include "fixture.h"
 
-#include "calibration/skill.h"
+#include "retired/calibration/skill.h"
 
 enum { QUESTIONS = 40 };
 

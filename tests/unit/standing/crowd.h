@@ -15,7 +15,7 @@
 
 #include "base/limits.h"
 #include "base/prng.h"
-#include "standing/sealed_panel.h"
+#include "retired/detectors/sealed_panel.h"
 
 /* One honest spread, and one cap. */
 #define SPREAD INT64_C(1000000)

@@ -1,6 +1,6 @@
 #include "crowd.h"
 
-#include "standing/collusion.h"
+#include "retired/detectors/collusion.h"
 
 enum { ONE = STANDING_ONE };
 

@@ -1,6 +1,6 @@
 #include "crowd.h"
 
-#include "standing/copying.h"
+#include "retired/detectors/copying.h"
 
 enum { ONE = STANDING_ONE };
 

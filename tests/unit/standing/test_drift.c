@@ -1,7 +1,7 @@
 #include "crowd.h"
 
-#include "standing/constants.h"
-#include "standing/drift.h"
+#include "retired/detectors/constants.h"
+#include "retired/detectors/drift.h"
 
 enum { ONE = 65536 };
 

@@ -1,6 +1,6 @@
 #include "crowd.h"
 
-#include "standing/omission.h"
+#include "retired/detectors/omission.h"
 
 enum { ONE = 65536 };
 

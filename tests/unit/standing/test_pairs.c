@@ -1,6 +1,6 @@
 #include "crowd.h"
 
-#include "standing/pairs.h"
+#include "retired/detectors/pairs.h"
 
 enum { ONE = STANDING_ONE, NAIVE_MAX = 24, BLOCKS_MAX = 40 };
 

@@ -1,6 +1,6 @@
 #include "crowd.h"
 
-#include "standing/sign.h"
+#include "retired/detectors/sign.h"
 
 enum { ONE = 65536 };
 

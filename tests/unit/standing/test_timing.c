@@ -1,6 +1,6 @@
 #include "crowd.h"
 
-#include "standing/timing.h"
+#include "retired/detectors/timing.h"
 
 enum { ONE = STANDING_ONE };
 

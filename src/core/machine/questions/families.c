@@ -1,9 +1,9 @@
 #include "machine/questions/families.h"
 
 #include "base/check.h"
-#include "calibration/calibration.h"
 #include "crypto/short_hash.h"
 #include "machine/questions/opinions.h"
+#include "retired/calibration/calibration.h"
 
 _Static_assert(sizeof(struct families_family) <= FAMILY_CHARGE, "the charge covers the table");
 
