@@ -59,7 +59,8 @@ foreach folder : ['docs', 'examples']
   install_subdir(meson.project_source_root() / folder, install_dir: doc_dir, install_tag: 'doc')
 endforeach
 foreach file : ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'model/README.md', 'web/openapi.yaml',
-  'src/core/agreement/README.md', 'src/core/retired/calibration/README.md', 'src/core/replica/README.md', 'src/README.md',
+  'src/core/agreement/README.md', 'src/core/retired/README.md', 'src/core/retired/calibration/README.md',
+  'src/core/replica/README.md', 'src/README.md',
   'src/testing/lab/README.md',
   'src/testing/sim/README.md', 'tests/README.md', 'bench/README.md', 'packaging/README.md']
   install_data('..' / file, install_dir: doc_dir / fs.parent(file), install_tag: 'doc')

@@ -1,4 +1,4 @@
-/* Renders families: their results, and each member's skill (docs/trust/belief.md, "Calibration"). */
+/* Renders families: their results, and each member's skill (src/core/retired/README.md, "Families"). */
 #include <inttypes.h>
 
 #include "api/render.h"

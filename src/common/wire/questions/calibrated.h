@@ -1,4 +1,4 @@
-/* Records of the calibration of a closed family of label questions (docs/clients/formats.md; docs/trust/belief.md, "Calibration").
+/* Records of the calibration of a closed family of label questions (docs/clients/formats.md; src/core/retired/README.md, "Families").
  *
  *     calibration  [18, family, labels, questions, answers, decided, canaries, [leak, alarm], margin or null,
  *                   [[reports, skill, group, discounted] ...], results, height]

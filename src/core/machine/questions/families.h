@@ -1,4 +1,4 @@
-/* Families: sets of related labelling questions, and their calibration results (docs/trust/belief.md, "Calibration").
+/* Families: sets of related labelling questions, and their calibration results (src/core/retired/README.md, "Families").
  *
  * The first asker owns the family. Its questions are panels with the same number of hypotheses, the labels. Closing
  * the family closes all its questions and takes each member's labels from the opinions. Every member then runs the
