@@ -86,6 +86,8 @@ endif
 # Declared here so that it lands at the top of the build folder.
 credimus = executable('credimus', cmd_sources, include_directories: source_root, dependencies: [cmd_dep, wheel_dep],
   c_args: version_argument, install: true, install_dir: program_dir)
+credimus_lab = executable('credimus-lab', lab_program_sources, include_directories: source_root,
+  dependencies: [cmd_dep, sim_dep, lab_dep, wheel_dep], override_options: file_by_file, install: true, install_dir: program_dir)
 manual = executable('credimus-manual', 'src/cmd/manual.c', include_directories: source_root, dependencies: [cmd_dep],
   c_args: version_argument)
 if get_option('python')

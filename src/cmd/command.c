@@ -1,10 +1,12 @@
 /* Output and errors common to all commands. */
 #include "cmd/command.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 #include "base/check.h"
@@ -101,4 +103,16 @@ uint64_t command_wall_us(void) {
     struct timespec now;
     MUST(clock_gettime(CLOCK_REALTIME, &now));
     return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+}
+
+/* The original errno is gone and the buffer may be empty, so one more byte is written to
+ * learn the reason. */
+int command_flush_output(int status) {
+    errno = 0;
+    if (ferror(stdout) != 0) (void)putchar('\n');
+    bool is_written = fflush(stdout) == 0 && ferror(stdout) == 0;
+    if (is_written) return status;
+    (void)fprintf(stderr, "credimus: the output can't be written: %s\n",
+                  errno != 0 ? strerror(errno) : "part of it was lost");
+    return status == COMMAND_DONE ? COMMAND_REFUSED : status;
 }

@@ -209,4 +209,7 @@ int command_revoke_token(const struct invocation *invocation);
 /* Microseconds since the Unix epoch. */
 uint64_t command_wall_us(void);
 
+/* The program's exit status, given the command's: lost output is a failure. */
+int command_flush_output(int status);
+
 #endif

@@ -1,5 +1,4 @@
 /* credimus: one binary, a table of subcommands. */
-#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -191,21 +190,9 @@ static int main_dispatch(int count, char **arguments) {
     return main_refuse_unknown(count, arguments);
 }
 
-/* Lost output is a failure. The original errno is gone and the buffer may be empty, so one more byte is written to
- * learn the reason. */
-static int main_flush_output(int status) {
-    errno = 0;
-    if (ferror(stdout) != 0) (void)putchar('\n');
-    bool is_written = fflush(stdout) == 0 && ferror(stdout) == 0;
-    if (is_written) return status;
-    (void)fprintf(stderr, "credimus: the output can't be written: %s\n",
-                  errno != 0 ? strerror(errno) : "part of it was lost");
-    return status == COMMAND_DONE ? COMMAND_REFUSED : status;
-}
-
 int main(int count, char **arguments) {
     /* A closed peer or pipe should fail the write, not kill the process. */
     (void)signal(SIGPIPE, SIG_IGN);
     int skipped = count > 1 && confined_adopt(arguments[1]) ? 2 : 1;
-    return main_flush_output(main_dispatch(count - skipped, arguments + skipped));
+    return command_flush_output(main_dispatch(count - skipped, arguments + skipped));
 }

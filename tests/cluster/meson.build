@@ -153,7 +153,7 @@ foreach name, arguments : {
 }
   test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments,
     env: name in in_memory ? memory_environment : cluster_environment,
-    suite: ['cluster'] + (name in main_job ? ['main'] : []), depends: credimus, priority: name in longest ? 1 : 0)
+    suite: ['cluster'] + (name in main_job ? ['main'] : []), depends: [credimus, credimus_lab], priority: name in longest ? 1 : 0)
 endforeach
 
 foreach part : ['alone', 'group', 'pair', 'files']

@@ -1,6 +1,7 @@
 """The attack lab by its command: what it refuses, and what it writes."""
 import csv
 import os
+import shutil
 import subprocess
 import tempfile
 
@@ -35,7 +36,18 @@ def check_verdicts():
         assert row["bias"] != "50" or row["rule"] != "sum" or row["wrong"] == row["questions"], row
 
 
+def check_missing_program():
+    with tempfile.TemporaryDirectory() as folder:
+        alone = os.path.join(folder, "credimus")
+        shutil.copy(os.environ["CREDIMUS"], alone)
+        for command in ("sim", "lab"):
+            refused = subprocess.run([alone, command], capture_output=True, text=True, timeout=WATCHDOG_S)
+            assert refused.returncode == 1 and "install the package credimus-lab" in refused.stderr, refused
+            assert "--seed" in subprocess.check_output([alone, command, "--help"], text=True)
+
+
 def main():
+    check_missing_program()
     check_refusals()
     check_verdicts()
     pools = lab("--pools", "--quick", "--members", "4,7")

@@ -4,6 +4,7 @@
 
 #include "cmd/command.h"
 #include "cmd/options.h"
+#include "cmd/try/lab_program.h"
 
 const struct command *const commands[] = {&command_sim, NULL};
 
@@ -32,7 +33,7 @@ int main(int count, char **arguments) {
     char error[OPTIONS_ERROR_BYTES];
     if (options_parse(&command_sim, count - 1, arguments + 1, &invocation, error) != STATUS_OK)
         return command_misuse(&invocation, "%s", error);
-    if (!invocation.help) return command_sim.run(&invocation);
+    if (!invocation.help) return sim_run_command(&invocation);
     options_print_help(stdout, &command_sim);
     return COMMAND_DONE;
 }
