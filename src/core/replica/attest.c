@@ -49,7 +49,7 @@ void replica_save_certified(struct replica *r) {
  * are not worth a sync each, so they are saved with the next heartbeat. */
 static void attest_certify(struct replica *r, uint64_t height) {
     const struct checkpoint *own = own_checkpoint(r, height);
-    if (own == NULL || height < r->certified.height) return;
+    if (own == NULL || (height < r->certified.height && !PLANTED_BUG(CERTIFICATE_GOES_BACK))) return;
     struct member_set signers = {0};
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count = 0;
@@ -62,6 +62,7 @@ static void attest_certify(struct replica *r, uint64_t height) {
     }
     if (height == r->certified.height && count <= r->certified_count) return;
     if (!attest_has_quorum(r, own, &signers)) return;
+    replica_assert_certificate(r, own, signatures, count);
     bool newer = height > r->certified.height;
     r->certified = *own;
     r->certified_count = count;
@@ -129,6 +130,7 @@ void replica_send_signature(struct replica *r, uint32_t to, const struct checkpo
 /* Signs the checkpoint of a height that was just executed, in the epoch that executed it. */
 static void attest_sign_checkpoint(struct replica *r, const struct checkpoint *checkpoint) {
     if (r->signer == NULL) return;
+    replica_assert_attestation(r, checkpoint);
     struct attestation *own = attestation_of(r, r->self, checkpoint->height);
     own->checkpoint = *checkpoint;
     own->verified = true;
@@ -181,6 +183,7 @@ const struct attestation *replica_own_attestation(struct replica *r) {
         /* After a restart: signing the checkpoint again gives the same signature. */
         const struct checkpoint *checkpoint = own_checkpoint(r, height);
         if (checkpoint == NULL || r->signer == NULL || checkpoint->epoch != r->roster.epoch) return NULL;
+        replica_assert_attestation(r, checkpoint);
         own->checkpoint = *checkpoint;
         own->verified = true;
         checkpoint_sign(checkpoint, &r->chain, r->signer, own->signature);

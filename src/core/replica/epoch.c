@@ -3,6 +3,7 @@
  * Invariants: old-epoch blocks after the last one are void and dropped; no lane position is signed with two keys; a
  * key signs only in epochs whose roster lists it. */
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "crypto/secret.h"
 #include "crypto/sha256.h"
 #include "replica/state.h"
@@ -33,7 +34,7 @@ void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->keyring.tables = r->key_tables;
     r->heads = roster_heads(&r->roster);
     r->quorum = quorum_size(r->heads, r->roster.threshold);
-    r->signer = replica_secret_in(r, &r->roster);
+    if (r->signer == NULL || !PLANTED_BUG(OLD_KEY_SIGNS_ON)) r->signer = replica_secret_in(r, &r->roster);
     r->lanes.places = roster->members;
 }
 

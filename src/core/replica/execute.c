@@ -285,8 +285,10 @@ bool replica_execute_next(struct replica *r) {
                                   .changed = execute_on_changed,
                                   .executed = execute_on_run,
                                   .page = execute_on_page};
-    struct checkpoint checkpoint;
+    struct checkpoint before, checkpoint;
+    machine_checkpoint(r->machine, &before);
     machine_execute(r->machine, r->block, &queued->hash, r->batches, r->batches_count, &ports, &checkpoint);
+    replica_assert_height(r, &before, &checkpoint);
     execute_finish_height(r, queued, &checkpoint);
     struct queued_block last = *queued;
     replica_queue_drop_first(r);

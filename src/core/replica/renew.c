@@ -115,6 +115,7 @@ static void renew_request(struct replica *r) {
     if (r->renewing.nonce == 0 || !own->has_renewal || own->renewal.begun != begun) {
         struct renewal renewal = {.member = r->self, .begun = begun, .nonce = replica_nonce(r)};
         r->renewal_nonce = r->renewing.nonce = renewal.nonce;
+        replica_assert_signer(r);
         renewal_sign(&renewal, &r->chain, r->signer);
         keep_renewal(r, &renewal);
     }

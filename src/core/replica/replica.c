@@ -183,6 +183,7 @@ void replica_flush(struct replica *r, struct replica_time now) {
     replica_ack(r);
     replica_serve_flush(r);
     replica_settle(r);
+    replica_assert_commit(r);
     r->saving_height = agreement_final_height(r->agreement);
     r->commit_due_us = 0;
     r->must_commit = false;

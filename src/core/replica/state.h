@@ -747,6 +747,16 @@ void replica_queue_drop_first(struct replica *r);
 enum status replica_queue_block(struct replica *r, const struct hash *hash, const struct block *block,
                                 struct slice bytes, struct slice finalization);
 
+/* invariants.c: each aborts unless its invariants hold. */
+void replica_assert_signer(const struct replica *r);
+void replica_assert_batch(const struct replica *r, const struct header *header);
+void replica_assert_attestation(const struct replica *r, const struct checkpoint *checkpoint);
+void replica_assert_certificate(const struct replica *r, const struct checkpoint *checkpoint,
+                                const struct checkpoint_signature *signatures, uint32_t count);
+/* Between the machine's execution of a block and its writes. */
+void replica_assert_height(const struct replica *r, const struct checkpoint *before, const struct checkpoint *after);
+void replica_assert_commit(const struct replica *r);
+
 /* attest.c */
 void replica_attest(struct replica *r, const struct checkpoint *checkpoint);
 enum status replica_on_attestation(struct replica *r, uint32_t from, const struct frame *frame);

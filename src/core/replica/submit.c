@@ -6,6 +6,7 @@
  * Invariants: each position is signed once; a batch is persisted before it is sent; items keep their order. */
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "crypto/sha256.h"
 #include "machine/questions/opposition.h"
 #include "machine/topic_reads.h"
@@ -33,7 +34,8 @@ enum { SAID_BYTES_MAX = 128 };
 bool replica_may_write(const struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
     struct tip next = {.member = r->self, .seq = lanes_tip(&r->lanes, r->self).seq + 1};
-    return r->signer != NULL && !r->diverged && !r->recovering && !r->lane_closed && !lane->forked && !lane->sealed &&
+    const bool is_unsure = r->recovering && !PLANTED_BUG(BATCH_SIGNED_WHILE_RECOVERING);
+    return r->signer != NULL && !r->diverged && !is_unsure && !r->lane_closed && !lane->forked && !lane->sealed &&
            !r->lane_doubted && !r->leaves_lane_alone && !r->is_lane_paused && !replica_holds_back(r, &next);
 }
 
@@ -229,6 +231,7 @@ void replica_emit_batch(struct replica *r, struct slice body, uint32_t count, st
     uint8_t bytes[HEADER_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct hash hash;
+    replica_assert_batch(r, header);
     header_sign(header, &r->chain, r->signer, &writer, &hash);
     CHECK(writer_status(&writer) == STATUS_OK);
     struct batch *batch;
