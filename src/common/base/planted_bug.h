@@ -45,7 +45,7 @@
     X(EXECUTED_BEFORE_OWN_VOTE, executed_before_own_vote)                                                            \
     X(CERTIFICATE_GOES_BACK, certificate_goes_back)                                                                  \
     X(BATCH_SIGNED_WHILE_RECOVERING, batch_signed_while_recovering)                                                  \
-    X(OLD_KEY_SIGNS_ON, old_key_signs_on)                                                                            \
+    X(QUORUM_KEPT_FOR_NEWCOMER, quorum_kept_for_newcomer)                                                            \
     X(ODDS_IGNORE_LIARS, odds_ignore_liars)                                                                          \
     X(DOCKET_SKIPS_UNDECIDED, docket_skips_undecided)                                                                \
     X(EARLY_AT_ANY_QUORUM, early_at_any_quorum)                                                                      \

@@ -33,8 +33,9 @@ void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->keyring = roster_keyring(&r->roster);
     r->keyring.tables = r->key_tables;
     r->heads = roster_heads(&r->roster);
-    r->quorum = quorum_size(r->heads, r->roster.threshold);
-    if (r->signer == NULL || !PLANTED_BUG(OLD_KEY_SIGNS_ON)) r->signer = replica_secret_in(r, &r->roster);
+    if (r->quorum == 0 || !PLANTED_BUG(QUORUM_KEPT_FOR_NEWCOMER))
+        r->quorum = quorum_size(r->heads, r->roster.threshold);
+    r->signer = replica_secret_in(r, &r->roster);
     r->lanes.places = roster->members;
 }
 
