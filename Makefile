@@ -308,7 +308,7 @@ lab: all ## run every attack on the belief and check its bounds (an hour of one 
 arm64: all ## cross-build for arm64; under qemu-user, run the vectors and replay a ledger to this machine's roots (minutes)
 	$(ENSURE) arm64
 	$(call configure,$(BUILD)-arm64,$(STRICT) --cross-file packaging/arm64.ini)
-	@$(NINJA) $(BUILD)-arm64 credimus
+	@$(NINJA) $(BUILD)-arm64 credimus credimus-lab
 	@scripts/run-tests $(BUILD)-arm64 --rebuild --setup=long --suite crypto --suite belief --suite calibration
 	@scripts/run-tests $(BUILD)-arm64 --rebuild --setup=long formats 'claims library'
 	@CREDIMUS=$(BUILD)/credimus python3 tests/compat/other_processor.py qemu-aarch64 $(BUILD)-arm64/credimus

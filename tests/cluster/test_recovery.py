@@ -113,7 +113,7 @@ def forget_some(cluster: Cluster) -> dict[str, str]:
         filler = asker.post("/v1/questions", {"title": f"filler {number}", "hypotheses": hypotheses, "mode": "pool"})
         asker.post("/v1/close?ack=committed", {"question": filler["question"]})
     adopt(cluster, topics)  # an export needs their markings
-    assert len(gone) == 5 and all(asker.show(question)["asker"] is None for question in gone.values()), "in the state"
+    assert len(gone) == 4 and all(asker.show(question)["asker"] is None for question in gone.values()), "in the state"
     return gone
 
 

@@ -30,8 +30,9 @@ class Mixed(Cluster):
 
 
 def simulations_print_the_same() -> None:
+    labs = [[*each[:-1], f"{each[-1]}-lab"] for each in (OWN, OTHER)]  # an emulator follows no exec
     for options in SIMULATIONS:
-        own, other = (subprocess.check_output([*each, "sim", *options.split()], text=True) for each in (OWN, OTHER))
+        own, other = (subprocess.check_output([*each, "sim", *options.split()], text=True) for each in labs)
         assert own == other, (options, own, other)
         print(f"sim {options}: both end at {own.split()[-1]}", flush=True)
 

@@ -1,6 +1,6 @@
 # The pages for new users, run as they stand. With the cluster tests: they start real members.
 test('docs quickstarts', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root()],
-  env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'cluster'], depends: credimus, priority: 1)
+  env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'cluster'], depends: [credimus, credimus_lab], priority: 1)
 test('docs readme', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root(), '--readme'],
   env: {'CREDIMUS': credimus.full_path(), 'OWN_NETWORK': 'yes'}, suite: ['docs', 'cluster', 'main'], depends: credimus)
 # Sanitized builds leave the suite 'library' out: this page links a program of its own.
