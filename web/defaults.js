@@ -44,8 +44,9 @@ function ageFlaw(result, { nowUs = 1000 * Date.now(), maxAgeUs }) {
   const timeUs = isNamed || isVerdict ? Number(asOfUs) : Math.min(Number(state.timeUs), Number(state.settledUs ?? state.timeUs));
   if (timeUs > nowUs + AHEAD_US) return flaw('CLOCK_AHEAD', isNamed ? null : 'valid-only', 'it is from the future, so its age is unknown');
   if (!isNamed) return timeUs + AGE_US < nowUs && flaw('STALE', 'max-age', 'it is more than an hour old, and may have changed since');
-  const verdictUs = (claim === 'belief' && !canChange(result) && Number(belief.standing?.sinceUs)) || timeUs;
-  return Math.min(timeUs, verdictUs) + maxAgeUs < nowUs && flaw('STALE', null, 'it is older than you allow');
+  const verdictUs = claim === 'belief' && !canChange(result) ? Number(belief.standing?.sinceUs ?? belief.endedUs ?? 0) : timeUs;
+  if (Math.min(timeUs, verdictUs || timeUs) + maxAgeUs < nowUs) return flaw('STALE', null, 'it is older than you allow');
+  return !verdictUs && flaw('AGE_UNKNOWN', 'valid-only', 'its verdict was reached before rules 13, and has no signed time');
 }
 
 /** Whoever serves a table chooses its end, and can take its count off. @type {Rule} */

@@ -408,7 +408,8 @@ function readBelief(bytes) {
   insist(Array.isArray(value) && [12n, 14n, 18n].includes(value[0]), 'the belief record has the wrong type');
   if (value[0] === 18n) return CALIBRATION(value, 'the calibration');
   const belief = checkBelief(BELIEF(value, 'the belief'));
-  return { ...belief, jury: null, isOwnerless: belief.mode > 2n && value[25] === 1n,
+  const endTime = !belief.standing && !belief.topic && belief.status !== 0n && value[belief.mode > 2n ? 26 : 25];
+  return { ...belief, endedUs: typeof endTime === 'bigint' && endTime > 0n ? endTime : undefined, jury: null, isOwnerless: belief.mode > 2n && value[25] === 1n,
     ...(belief.terms?.oneIn ? readCase(belief, value[26], value[27]) : readLater(belief, value[24])) };
 }
 
@@ -1205,7 +1206,7 @@ function asOfUs({ state, belief, check, report }) {
   if (check) return check.newestUs;
   const earlier = (one, other) => (other < one ? other : one);
   if (report) return earlier(state.timeUs, report.wallUs);
-  const measured = (timeUs) => earlier(timeUs, belief?.number?.observedUs);
+  const measured = (timeUs) => earlier(earlier(timeUs, belief?.endedUs), belief?.number?.observedUs);
   if (belief?.kind !== 12n) return measured(earlier(state.timeUs, state.settledUs));
   return measured(belief.topic && belief.standing ? belief.standing.sinceUs : state.timeUs);
 }

@@ -153,7 +153,7 @@ PROMISED = {
         "members": 4, "lead": 5 * NAT, "rival": 1, "textbook": [-7 * NAT, 0],
         "totals": [-50 * NAT, 7 * NAT, 5405465109, 9 * NAT], "sixth": ...,
     },
-    "later": ...,
+    "later": ..., "ended_us": ...,
 }  # fmt: skip
 
 

@@ -86,6 +86,14 @@ def ages() -> Iterator[Row]:
     yield row("an old verdict in a new state", case)
     yield from refused("an old verdict in a new state, at most a day old", case, "STALE", max_age=DAY)
     yield row("an old verdict in a new state, at most 11 days old", case, max_age=11 * DAY)
+    asked = promised(later=0, ended_us=SECONDS * 10**6 - 10 * DAY_US)
+    yield row("an old asked verdict with new signatures", asked)
+    yield row("an old asked verdict, at most a day old", asked, "STALE", max_age=DAY)
+    yield row("an old asked verdict, at most 11 days old", asked, max_age=11 * DAY)
+    pool = promised(mode=1, cap=2 * 10**9, window_us=1, promise=0, later=SECONDS * 10**6 - 10 * DAY_US)
+    yield row("an old pool, at most a day old", pool, "STALE", max_age=DAY, allow_unpromised=True)
+    yield row("an old pool, at most 11 days old", pool, max_age=11 * DAY, allow_unpromised=True)
+    yield from refused("a verdict without a time, at most a day old", promised(), "AGE_UNKNOWN valid-only", max_age=DAY)
 
 
 def table(**changes: object) -> str:

@@ -156,8 +156,11 @@ static void shown_print_claim(const struct verify_result *result) {
                      result->has_topic ? blocklist_marking(result->topic.terms.marking) : "");
     if (!record_belief_is_tracked(&result->belief))
         (result->topic.witnesses > 0 ? shown_print_list_terms : shown_print_terms)(result);
-    if (result->as_of_us < result->state.time_us && result->as_of_us != result->belief.observed_us &&
-        !record_belief_is_case(&result->belief))
+    const uint64_t ended_us = result->belief.about.lifetime_us == 0 ? record_verdict_time_us(&result->belief) : 0;
+    if (ended_us > 0)
+        (void)printf("  ended at %s\n", rfc3339_put(ended_us, RFC3339_SECONDS, time));
+    else if (result->as_of_us < result->state.time_us && result->as_of_us != result->belief.observed_us &&
+             !record_belief_is_case(&result->belief))
         (void)printf("  known to hold only up to %s\n", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
 }
 

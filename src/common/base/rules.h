@@ -88,6 +88,7 @@ enum {
     RULES_TRACKS = 13,        /* a topic of questions earns its verdicts from the answers of a checker */
     RULES_NO_PANELS = 13,     /* no new panels other than numbers, no new families, and no detectors of panels */
     RULES_MOVE_SNAPSHOT = 13, /* the first block under new rules takes a snapshot */
+    RULES_END_TIMES = 13, /* the record of an asked question says when it has ended */
 };
 
 /* Whether this release supports them. */

@@ -148,6 +148,32 @@ uint32_t record_capped(const struct record_belief *belief) {
     return field_take_u32(&reader, belief->contributors, &count) == STATUS_OK ? count : 0;
 }
 
+/* A promise and its mark, or else the count of capped members. */
+static uint32_t record_fields_before_end_time(const struct record_belief *belief) {
+    return mode_is_trimmed(belief->mode) ? 2 : 1;
+}
+
+uint64_t record_verdict_time_us(const struct record_belief *belief) {
+    struct reader reader = reader_of(belief->later.bytes);
+    const uint32_t before = record_fields_before_end_time(belief);
+    struct later_fields skipped;
+    uint64_t time_us;
+    if (belief->about.lifetime_us > 0) return belief->verdict_time_us;
+    if (belief->topic.bytes > 0 || belief->status == QUESTION_OPEN || belief->later.count <= before) return 0;
+    MUST(later_take(&reader, before, &skipped));
+    return cbor_take_uint(&reader, &time_us) == STATUS_OK ? time_us : 0;
+}
+
+void record_add_end_time(struct record_belief *belief, uint64_t time_us, uint8_t *room) {
+    struct writer writer = writer_of(room, belief->later.bytes.bytes + RECORD_END_TIME_BYTES);
+    const uint32_t before = record_fields_before_end_time(belief);
+    CHECK(belief->has_terms && belief->later.count <= before && belief->later.count + 1 >= before);
+    later_put(&writer, &belief->later);
+    if (belief->later.count < before) cbor_put_uint(&writer, 0);
+    cbor_put_uint(&writer, time_us);
+    belief->later = (struct later_fields){before + 1, writer_slice(&writer)};
+}
+
 static enum status belief_valid(const struct record_belief *belief) {
     if (belief->about.is_number ? belief->hypotheses_count > 0 : belief->hypotheses_count < HYPOTHESES_MIN)
         return STATUS_BAD_VALUE;

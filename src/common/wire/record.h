@@ -13,6 +13,7 @@
  *               from rules 5 on always with that, and then: terms (wire/terms.h), support, topic or null,
  *               is_disputed (0 or 1), later fields (wire/later.h); in a trimmed mode, the first of them is wire/questions/promise.h,
  *               and in a pool without a topic, from rules 8 on, the members whose evidence the cap has cut off, unless 0;
+ *               from rules 13 on, an asked question that has ended and was not standing then has the time of that block;
  *               a calibrated jury's case has odds and heads before them, and in the log its entry first (wire/juries/docket.h);
  *               a question with a track record has its reason in place of the odds, and after its entry the record
  *     roster    [20, ...]                      last but one of the last block of an epoch (wire/roster.h)
@@ -167,6 +168,13 @@ bool record_is_first_askers(const struct record_belief *belief);
 
 /* The members whose evidence went beyond a pool's cap; 0 if the record does not say. */
 uint32_t record_capped(const struct record_belief *belief);
+
+/* When a question got its last verdict, or ended without one. 0 if the record does not say. */
+uint64_t record_verdict_time_us(const struct record_belief *belief);
+/* Adds that time to the later fields of an asked question that is not standing. The belief then borrows from `room`, which has
+ * RECORD_END_TIME_BYTES more than those fields and does not overlap them. */
+enum { RECORD_END_TIME_BYTES = 10 };
+void record_add_end_time(struct record_belief *belief, uint64_t time_us, uint8_t *room);
 
 /* Not revealed yet. */
 #define OPENING_NONE (UINT32_MAX - 1)

@@ -117,10 +117,10 @@ static bool judge_refuse_future(const struct judge_hearing *hearing, uint64_t ti
                                   rfc3339_put(hearing->terms->now_us, RFC3339_SECONDS, now)});
 }
 
-/* A new signature does not make an old verdict recent. That of an asked question has no signed time, unless it was a standing one. */
+/* A new signature does not make an old verdict recent. */
 static bool judge_named_age(const struct judge_hearing *hearing) {
     const struct verify_result *result = hearing->result;
-    const uint64_t verdict_us = result->belief.verdict_time_us;
+    const uint64_t verdict_us = record_verdict_time_us(&result->belief);
     char date[RFC3339_BYTES];
     if (hearing->policy->not_before_us == 0) return true;
     if (result->as_of_us < hearing->policy->not_before_us)
@@ -129,7 +129,11 @@ static bool judge_named_age(const struct judge_hearing *hearing) {
     if (judge_is_ahead(hearing, result->as_of_us)) return judge_refuse_future(hearing, result->as_of_us, NULL);
     if (judge_waives(hearing, JUDGE_VALID_ONLY) || !verify_has_belief(result) || judge_can_change(result))
         return true;
-    if (verdict_us == 0 || verdict_us >= hearing->policy->not_before_us) return true;
+    if (verdict_us == 0)
+        return JUDGE_REFUSE(hearing, "AGE_UNKNOWN", "valid-only",
+                            "its verdict was reached before rules #, and has no signed time",
+                            .numbers = {RULES_END_TIMES});
+    if (verdict_us >= hearing->policy->not_before_us) return true;
     return JUDGE_REFUSE(hearing, status_name(STATUS_STALE), NULL,
                         "its verdict is older than you allow: it dates from $",
                         .texts = {rfc3339_put(verdict_us, RFC3339_MICROS, date)});

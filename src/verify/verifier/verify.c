@@ -242,6 +242,8 @@ static enum status step_current(struct inquiry *inquiry) {
         result->as_of_us = num_min_u64(result->as_of_us, result->state.settled_us);
     bool was_standing = result->is_verdict && belief->about.lifetime_us > 0;
     if (was_standing && belief->topic.bytes > 0) result->as_of_us = belief->verdict_time_us;
+    const uint64_t ended_us = belief->about.lifetime_us == 0 ? record_verdict_time_us(belief) : 0;
+    if (ended_us > 0) result->as_of_us = num_min_u64(result->as_of_us, ended_us);
     if (belief->observed_us > 0) result->as_of_us = num_min_u64(result->as_of_us, belief->observed_us);
     return !was_standing || belief->is_closed ? STATUS_OK : STATUS_STALE;
 }

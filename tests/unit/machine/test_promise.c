@@ -199,6 +199,7 @@ static void the_longest_record_fits_its_room(void **state) {
         struct record_belief belief = {.title = slice_of(text, TITLE_BYTES_MAX),
                                        .hypotheses_count = k,
                                        .mode = MODE_MEDIAN,
+                                       .status = QUESTION_UNDECIDED,
                                        .top = k - 1,
                                        .contributors = MEMBERS_MAX,
                                        .items = UINT64_MAX,
@@ -224,7 +225,10 @@ static void the_longest_record_fits_its_room(void **state) {
         }
         for (uint32_t m = 0; m < MEMBERS_MAX; m++) promise.totals[m] = INT64_MAX;
         promise_put(&writer, &promise, k);
+        uint8_t dated[sizeof later + RECORD_END_TIME_BYTES];
         belief.later = (struct later_fields){1, writer_slice(&writer)};
+        record_add_end_time(&belief, UINT64_MAX, dated);
+        assert_true(record_verdict_time_us(&belief) == UINT64_MAX && !record_is_ownerless(&belief));
         record_belief_put(&record, RECORD_QUESTION, &belief);
         assert_int_equal(writer_status(&record), STATUS_OK);
         assert_in_range(record.bytes, 1, entry_record_capacity(&ask, true, MEMBERS_MAX));
@@ -272,6 +276,7 @@ static void without_an_owner_liars_neither_end_it_nor_bring_it_back(void **state
     stage_check_snapshot(&stage, PROMISE_TEST_HOUR_US / 2);
     const struct record_belief belief = promise_test_belief(&stage, id);
     assert_true(belief.status == QUESTION_UNDECIDED && record_is_ownerless(&belief));
+    assert_in_range(record_verdict_time_us(&belief), PROMISE_TEST_HOUR_US, machine_time_us(machine_of(&stage)));
     assert_int_equal(stage_say(&stage, 0, (struct item){.kind = ITEM_REVEAL, .reveal.question = id}, NULL),
                      STATUS_NOT_ALLOWED);
     stage_check_snapshot(&stage, SPENT_KEPT_US);

@@ -55,8 +55,10 @@ static enum status entry_load_record(struct setting *setting, struct reader *rea
     bool has_promise = record_promise(ret_belief, &promise);
     bool has_capped = setting->rules >= RULES_CAPPED && record_capped(ret_belief) > 0;
     bool has_mark = setting->rules >= RULES_OWNERLESS && record_is_ownerless(ret_belief);
-    if (ret_belief->topic.bytes > 0 || ret_belief->later.count != (uint32_t)(has_promise || has_capped) + has_mark)
-        return STATUS_BAD_VALUE;
+    const bool has_end_time = setting->rules >= RULES_END_TIMES && ret_belief->about.lifetime_us == 0 &&
+                              record_verdict_time_us(ret_belief) > 0;
+    const uint32_t fields = has_end_time ? 2u + has_promise : (uint32_t)(has_promise || has_capped) + has_mark;
+    if (ret_belief->topic.bytes > 0 || ret_belief->later.count != fields) return STATUS_BAD_VALUE;
     if (has_promise && (setting->rules < RULES_TRIMMED || promise.places > setting->context.members))
         return STATUS_BAD_VALUE;
     entry_ask_of(ret_belief, ret_ask);

@@ -564,7 +564,7 @@ int64_t entry_opposing_total(uint32_t hypotheses) {
 struct member_set entry_settle(struct setting *setting, struct question_entry *entry,
                                struct record_belief *ret_belief) {
     struct member_set opposers = {{0}};
-    uint8_t room[ENTRY_LATER_BYTES];
+    uint8_t room[ENTRY_LATER_BYTES], dated[ENTRY_LATER_BYTES + RECORD_END_TIME_BYTES];
     size_t before = question_charge(entry->question);
     (void)question_advance(entry->question, setting->pool, &setting->context, setting->now_us);
     /* Ending a question ends its windows: observations with a quorum count. */
@@ -574,6 +574,8 @@ struct member_set entry_settle(struct setting *setting, struct question_entry *e
     if (entry_has_terms(setting) && !ret_belief->has_terms) entry_make_room_for_terms(setting, entry, ret_belief);
     entry_evaluate(setting, entry, room, ret_belief);
     ret_belief->height = setting->height;
+    if (setting->rules >= RULES_END_TIMES && !entry->is_standing && !record_belief_is_open(ret_belief))
+        record_add_end_time(ret_belief, setting->now_us, dated);
     write_record(entry, ret_belief);
     /* Rewriting the record may have moved its texts, so decode it again. */
     entry_belief(entry, ret_belief);
