@@ -34,6 +34,8 @@ struct credimus_stamp {
     uint32_t witnesses;                 /* how many members make a subject a case, and back an answer */
     char seed[CREDIMUS_DRAW_SEED_SIZE]; /* letters and digits, which no member could have guessed when it voted */
     uint8_t digest[32];                 /* of the votes */
+    /* Verdicts that the sample shows to be mostly wrong, or to hide a class, become CREDIMUS_SPOT_UNSURE. A new draw sets it. */
+    uint8_t withholds;
 };
 
 void credimus_stamp_write(const struct credimus_stamp *stamp, char text[CREDIMUS_STAMP_SIZE]);
@@ -41,7 +43,8 @@ int credimus_stamp_read(const char *text, size_t size, struct credimus_stamp *st
 /* Whether a spreadsheet would take a subject for a date, a formula or the like, and save something else. */
 int credimus_needs_apostrophe(const char *subject, size_t size);
 
-/* It heads credimus_draw_size bytes of yours, aligned as by malloc, and must not be changed or moved. It borrows the votes. */
+/* It heads credimus_draw_size bytes of yours, aligned as by malloc, and must not be changed or moved, except that you may clear
+ * `stamp.withholds` to keep the doubted verdicts. It borrows the votes. */
 struct credimus_draw {
     struct credimus_stamp stamp;
     size_t cases;            /* rows that enough members name; also set if they are too few for the sample */

@@ -450,6 +450,7 @@ class Stamp(Structure):
         *((name, c_uint32) for name in ("size", "members", "witnesses")),
         ("seed", c_char * DRAW_SEED_SIZE),
         ("digest", c_uint8 * 32),
+        ("withholds", c_uint8),
     ]
 
 

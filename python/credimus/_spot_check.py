@@ -67,12 +67,13 @@ def _terms_for(
 class _Draw:
     """One draw in the library, with all that it borrows."""
 
-    def __init__(self, votes: Votes, stamp: _library.Stamp, terms: str) -> None:
+    def __init__(self, votes: Votes, stamp: _library.Stamp, terms: str, keep_doubted: bool = False) -> None:
         self.votes, self._borrowed = votes, votes.for_library()
         size = library.credimus_draw_size(self._borrowed, stamp.size)
         self._draw = _library.Draw.from_buffer(zeros("Q", size // 8 + 1))
         call(library.credimus_spot_draw, self._borrowed, stamp, self._draw, size)
         library.credimus_stamp_write(self._draw.stamp, text := create_string_buffer(STAMP_SIZE))
+        self._draw.stamp.withholds &= not keep_doubted
         cases, reach = self._draw.sample[: stamp.size], library.credimus_spot_reach(self._draw.cases, stamp.size, 0)
         self.sample = Sample(
             [votes.given[case] for case in cases], cases, text.value.decode(), reach,
@@ -130,7 +131,8 @@ class _Draw:
             votes.given_classes,
         )  # fmt: skip
         for doubt in table.figures.warnings:
-            warnings.warn(doubt.replace("--by-class and --base-rates", "by_class and base_rates"), stacklevel=3)
+            said = doubt.replace("--by-class and --base-rates", "by_class and base_rates")
+            warnings.warn(said.replace("--keep-doubted", "keep_doubted=True"), stacklevel=3)
         return table
 
     def _reviews(self, reviewed: object, fates: "array[int]", answers: "array[int]") -> dict[int, int]:
@@ -322,6 +324,7 @@ class SpotCheck:
         confidence: int | None = None,
         by_class: bool = False,
         other_terms: bool = False,
+        keep_doubted: bool = False,
         reviewed: Iterable[object] | FilePath | None = None,
         name: str | None = None,
     ) -> SpotChecked:
@@ -336,6 +339,7 @@ class SpotCheck:
             confidence: A percentage. The bound then holds for this very table, in so many of 100 draws.
             by_class: Keep the bound within each true class.
             other_terms: Decide at other terms than those of the draw. Choosing them by the result adds errors.
+            keep_doubted: Keep verdicts that the sample shows to be mostly wrong, or to hide a class.
             reviewed: Answers outside the sample, also corrections of verdicts: a mapping or Series by subject, or the
                 filled frame or file of `SpotChecked.to_review`. A list has several people's. "(no class)" says
                 that none fits. They change no other row, no weight and no bound.
@@ -350,7 +354,7 @@ class SpotCheck:
         """
         source, stamp = sample if isinstance(sample, Sample) else Sheet(sample), _library.Stamp()
         call(library.credimus_stamp_read, text := source.draw.encode(), len(text), stamp)
-        draw = _Draw(self._votes, stamp, source._terms)
+        draw = _Draw(self._votes, stamp, source._terms, keep_doubted)
         if isinstance(source, Sheet):
             written = source.truths(draw.subjects)
             if truth is not None and (any(written) or labelled(truth, "truth").labels is None):
@@ -372,11 +376,12 @@ class SpotCheck:
         by_class: bool = False,
         witnesses: int | None = None,
         seed: str | int | None = None,
+        keep_doubted: bool = False,
         name: str | None = None,
     ) -> SpotChecked:
         """Both steps. `answer` is called once, with the drawn subjects, and returns their truth."""
         terms = _terms(one_in, confidence, by_class)
-        draw = _Draw(self._votes, self._stamp(size, witnesses, seed, terms), _spelt(terms))
+        draw = _Draw(self._votes, self._stamp(size, witnesses, seed, terms), _spelt(terms), keep_doubted)
         draw.reach(terms)
         return draw.decide(answer(list(draw.sample.subjects)), terms, name)
 

@@ -598,7 +598,7 @@ class Crowds(Files):
             report = json.loads(self.call(f"{line} --json -o table").stdout)
             self.assertEqual((report["draw"], len(report["members"])), (draw.stamp, workers))
             table = csv.DictReader((self.folder / "table").read_text().splitlines())
-            wanted = {s: odds for s, (_, odds) in draw.odds(self.truth, 0, False).items()}
+            wanted = {s: odds for s, (_, odds) in draw.odds(self.truth, 0, False, report["one_in"]).items()}
             self.assertEqual({it["subject"]: int(it["one_in"]) for it in table if it["status"] != "checked"}, wanted)
 
     def test_its_limits(self) -> None:

@@ -96,12 +96,36 @@ class SpotCheck(Batch):
             found = {it["member"]: it["weight"] for it in report["members"]}
             self.assertEqual(found, dict(zip(self.files, weights, strict=False)))
             rows = {s: ["checked", self.truth[s] * (self.truth[s] in PETS), "0"] for s in draw.first + draw.second}
-            for s, (answer, odds) in draw.odds(self.truth, confidence, by_class).items():
+            for s, (answer, odds) in draw.odds(self.truth, confidence, by_class, 5).items():
                 rows[s] = ["decided", answer, str(odds)] if odds >= 5 else ["undecided", "", str(odds)]
             self.assertEqual({row[0]: row[1:4] for row in self.read("out.csv")[1:]}, rows)
             if not confidence and not by_class:
                 limit = oracle.limit(len(draw.second), len(draw.others), (len(draw.second) + 1) // 5 - 1, 95)
                 self.assertEqual(report["upper_limit"]["wrong"], min(limit, report["decided"]))
+
+    def test_verdicts_that_are_mostly_wrong_or_hide_a_class_are_withheld(self) -> None:
+        truth = {f"case{i}": PETS[i % 2 if i % 25 else 2] for i in range(2000)}
+        self.write("truth.csv", [["id", "truth"], *truth.items()])
+        line = f"--hypotheses {','.join(PETS)} --answers truth.csv"
+        blind = {s: PETS[0] if it == PETS[2] else it for s, it in truth.items()}
+        noise = {s: self.chance.choice(PETS) for s in truth}
+        for votes, kept, reason in [(blind, {PETS[1]}, "miss most cases of"), (noise, set(), "as often as right")]:
+            self.files = [self.write("m.csv", [["id", "prediction"], *votes.items()])]
+            draw = oracle.Draw([{s: (it, 1) for s, it in votes.items()}], PETS, 600, 1, "1")
+            self.call(f"--hypotheses {','.join(PETS)} --draw 600 --seed 1 --one-in 10 -o s.csv")
+            self.assertIn(reason, self.call(f"{line} --sample s.csv -o out.csv"))
+            rows = [row for row in self.read("out.csv")[1:] if row[1] != "checked"]
+            self.assertEqual({row[2] for row in rows if row[1] == "decided"}, kept)
+            wanted = {s: odds for s, (_, odds) in draw.odds(truth, 0, False, 10).items()}
+            self.assertEqual({row[0]: int(row[3]) for row in rows}, wanted)
+
+            self.assertNotIn("withheld", self.call(f"{line} --sample s.csv --keep-doubted -o waived.csv"))
+            self.write("stored.csv", [[it.replace("spot3-", "spot1-") for it in row] for row in self.read("s.csv")])
+            self.call(f"{line} --sample stored.csv -o stored-table.csv")
+            self.assertEqual(self.read("stored-table.csv"), self.read("waived.csv"))
+            self.assertIn(["decided", PETS[0]], [row[1:3] for row in self.read("waived.csv")])
+            for name in "s.csv", "out.csv", "waived.csv", "stored-table.csv":
+                (self.folder / name).unlink()
 
     def test_a_sample_of_version_1_keeps_its_table(self) -> None:
         models = SOURCE / "examples" / "models"
@@ -145,7 +169,7 @@ class SpotCheck(Batch):
             ([*rows, rows[0]], "has a second row"),
             ([*rows[1:], other[1]], "from another draw"),
             ([[s, it, stamp.replace("-120-", "-119-")] for s, it, stamp in rows[1:]], "was not drawn"),
-            ([[s, it, stamp.replace("spot1", "spot2")] for s, it, stamp in rows], "later version"),
+            ([[s, it, stamp.replace("spot3", "spot2")] for s, it, stamp in rows], "later version"),
             ([[s, "", stamp] for s, _, stamp in rows], "fill in"),
             ([], "no rows"),
         ]:

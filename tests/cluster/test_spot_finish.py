@@ -261,7 +261,7 @@ class Finishing(Batch):
 
     def test_the_summary_warns_of_a_table_that_would_mislead(self) -> None:
         truth = ["rare" if i % 30 == 0 else "usual" for i in range(3000)]
-        line = "--draw 1000 --seed 1 --hypotheses rare,usual --answers truth.csv -o out.csv"
+        line = "--draw 1000 --seed 1 --hypotheses rare,usual --answers truth.csv --keep-doubted -o out.csv"
         self.write("truth.csv", [["id", "truth"], *enumerate(truth)])
         for votes, wanted, unwanted in [
             (["usual"] * 3000, '"rare" is mostly missed', "far more than"),

@@ -142,12 +142,14 @@ def wrong_at_most(check: Record, tested: list[str], others: int) -> int:
     return sum(spot_check.limit(len(tested), others, it - 1, 100 - Fraction(5, shares)) for it in depths if it)
 
 
-def compute(check: Record, cases: list[Case], *, is_strict: bool = False) -> tuple[list[str], list[Any]]:
+def compute(
+    check: Record, cases: list[Case], *, is_strict: bool = False, withholds: bool = False
+) -> tuple[list[str], list[Any]]:
     """The rows and the summary."""
     draw, rows, scores = GroupDraw(check, cases), [], []
     truth = dict(zip(map(str, draw.sample), map(spelt, check.answers), strict=True))
     found = {row: ("checked", answer, 0) for row, answer in truth.items()}
-    for row, (answer, odds) in draw.odds(truth, 0, check.by_class).items():
+    for row, (answer, odds) in draw.odds(truth, 0, check.by_class, check.one_in * withholds).items():
         found[row] = ("decided", answer, odds) if odds >= check.one_in else ("undecided", "-", odds)
     for i, case in enumerate(cases):
         rows.append("\t".join(map(str, [case[5], case[0], *found[str(i)], len(ballots_of(case))])))
@@ -170,5 +172,8 @@ def repeat(check: Record, leaves: list[bytes]) -> None:
     start, boxes = walk_back([check.until, check.until_hash], leaves)
     demand(start == [check.after, check.after_hash], "all of a check's boxes")
     cases = [case for box in boxes for case in cases_in(box, len(check.classes))]
-    summary = compute(check, cases, is_strict=check.summary[11] == UNCLEAR)[1]
+    is_strict = check.summary[11] == UNCLEAR
+    summary = compute(check, cases, is_strict=is_strict)[1]
+    if summary[3] > check.summary[3]:
+        summary = compute(check, cases, is_strict=is_strict, withholds=True)[1]
     demand(summary == check.summary, "the table that the ballots give")

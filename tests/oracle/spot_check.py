@@ -65,9 +65,10 @@ class Draw:
         self.members, self.witnesses = members, witnesses
         self.priors = {name: len(members) + j for j, name in enumerate(classes)}
         version = 1 if len(members) <= 256 else 2
-        self.stamp = f"spot{version}-{size}-{len(members)}-{witnesses}-{seed}-{digest(members, classes)}"
+        rest = f"{size}-{len(members)}-{witnesses}-{seed}-{digest(members, classes)}"
+        self.stamp = f"spot3-{rest}"
         cases = {s for member in members for s in member if sum(s in it for it in members) >= witnesses}
-        self.lots = {s: h(h(self.stamp.encode()), s.encode()) for s in cases}
+        self.lots = {s: h(h(f"spot{version}-{rest}".encode()), s.encode()) for s in cases}
         order = sorted(cases, key=self.lots.__getitem__)
         self.first, self.second, self.others = order[: size // 2], order[size // 2 : size], order[size:]
 
@@ -122,8 +123,29 @@ class Draw:
             return None, 0
         return answer, lead << 22 | int.from_bytes(self.lots[subject][28:], "big") >> 10
 
-    def odds(self, truth: dict[str, str], confidence: int, by_class: bool) -> dict[str, tuple[str | None, int]]:
-        """Each unchecked case's answer and odds."""
+    def doubted(self, truth: dict[str, str], tested: list[tuple[str, str | None]], table: list[str | None]) -> set[str]:
+        """`tested` has the truths and verdicts of the second half, and `table` the verdicts of the unchecked cases."""
+        answers = [truth[s] for s in self.first + self.second if truth[s] in self.priors]
+        tested = [it for it in tested if it[0] in self.priors]
+        wrong = [(right, said) for right, said in tested if said not in (right, None)]
+        if wrong and len(wrong) >= sum(right == said for right, said in tested):
+            return set(self.priors)
+        doubted: set[str] = set()
+        for c in self.priors:
+            found, missed = tested.count((c, c)), [str(said) for right, said in wrong if right == c]
+            if sum(said == c for _, said in wrong) >= max(found, 2):
+                doubted.add(c)
+            undecided = table.count(None) * tested.count((c, None)) // max(sum(it is None for _, it in tested), 1)
+            reached = table.count(c) + answers.count(c) + undecided
+            is_lacking = 2 * reached * len(answers) < len(self.lots) * answers.count(c)
+            if len(missed) > max(found, 1) and is_lacking and len(table) - table.count(None) > reached:
+                doubted.update(missed)
+        return doubted
+
+    def odds(
+        self, truth: dict[str, str], confidence: int, by_class: bool, withholds_at: int = 0
+    ) -> dict[str, tuple[str | None, int]]:
+        """Each unchecked case's answer and odds. Doubted verdicts at 1 in `withholds_at` are withheld, unless it is 0."""
         w = self.weigh(truth)
         for name, c in self.priors.items() if by_class else ():
             w[c] -= 2**24 * round(256 * log(1 + sum(truth[s] == name for s in self.first)))
@@ -140,4 +162,12 @@ class Draw:
             parts = [[it for it in tested if it[0] == c] for c in self.priors if c != answer] if by_class else [tested]
             return answer, min(among(part, gap) for part in parts) if gap else 0
 
-        return {s: rate(*self.guess(w, s)) for s in self.others}
+        def verdict(answer: str | None, odds: int) -> str | None:
+            return answer if odds >= withholds_at else None
+
+        rated = {s: rate(*self.guess(w, s)) for s in self.others}
+        if not withholds_at:
+            return rated
+        unaided = [(right, verdict(*rate(said, gap and gap + 1))) for right, said, gap in tested]
+        doubted = self.doubted(truth, unaided, [verdict(*it) for it in rated.values()])
+        return {s: (it[0], 1) if verdict(*it) in doubted else it for s, it in rated.items()}

@@ -29,6 +29,7 @@ const struct option_spec spot_options[] = {
     {"insist", NULL, "with --topic: send the answers even if they make nearly every member look wrong", 0},
     {"abandon", NULL, "with --topic: let the open spot check lapse, or vote for that if it is another member's", 0},
     {"other-terms", NULL, "decide a sample at other terms than it was drawn for, which adds errors", 0},
+    {"keep-doubted", NULL, "keep verdicts that the sample shows to be mostly wrong, or to hide a class", 0},
     {"one-in", "K", "at most 1 unchecked case in K gets a wrong verdict, on average (default: the sample's, or 20)",
      0},
     {"confidence", "PERCENT", "the bound holds for this very table, in so many of 100 draws", 0},
@@ -113,6 +114,8 @@ int spot_check_options(const struct invocation *invocation, const struct spot_pa
     if (!has_member && (option_given(invocation, SPOT_INSIST) || option_given(invocation, SPOT_ABANDON)))
         return command_misuse(invocation,
                               "--insist and --abandon are for a group's spot check, so they need --topic");
+    if (has_member && option_given(invocation, SPOT_KEEP_DOUBTED))
+        return command_misuse(invocation, "--keep-doubted is for files; all members compute a group's table alike");
     if (option_given(invocation, SPOT_ABANDON) &&
         (has_step || has_page || option_given(invocation, SPOT_OUTPUT) || option_given(invocation, SPOT_REPORT)))
         return command_misuse(invocation,

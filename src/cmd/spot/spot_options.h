@@ -24,6 +24,7 @@ enum {
     SPOT_INSIST,
     SPOT_ABANDON,
     SPOT_OTHER_TERMS,
+    SPOT_KEEP_DOUBTED,
     SPOT_ONE_IN,
     /* The second step repeats all from here on. */
     SPOT_CONFIDENCE,

@@ -15,6 +15,7 @@ struct spot_rule {
     const struct spot_check *check;
     struct opinion_pool pool;
     struct conformal_calibration calibration;
+    uint64_t withheld; /* the classes that are no verdicts */
 };
 
 static struct urn spot_urn(uint32_t cases, uint32_t size, uint32_t confidence) {
@@ -86,6 +87,48 @@ static void spot_judge(const struct spot_rule *rule, uint8_t *fates, const struc
     }
 }
 
+/* What a case of the second half would get without its own truth. */
+static int8_t spot_test(const struct spot_rule *rule, const struct opinion_known *known) {
+    struct conformal_guess guess = spot_guess(rule, known->row);
+    guess.gap += 1; /* so that a mistake does not hold itself back */
+    if (guess.answer < 0 || rule->withheld >> guess.answer & 1) return CREDIMUS_NO_ANSWER;
+    const bool is_decided = conformal_cast(&rule->calibration, guess).odds >= rule->check->terms.one_in;
+    return (int8_t)(is_decided ? guess.answer : CREDIMUS_NO_ANSWER);
+}
+
+static struct withholding spot_find_doubts(const struct spot_rule *rule, const uint8_t *fates,
+                                           const int8_t *answers) {
+    const struct spot_check *check = rule->check;
+    struct withholding_tally tally = {.cases = check->cases};
+    for (uint32_t row = 0; row < check->votes->rows; row++) {
+        tally.verdicts += fates[row] == CREDIMUS_SPOT_DECIDED;
+        if (answers[row] >= 0) tally.classes[answers[row]].labels++;
+    }
+    tally.undecided = check->cases - check->size - tally.verdicts;
+    for (uint32_t i = 0; i < check->size; i++) {
+        const struct opinion_known *known = &check->sample[i];
+        if (known->truth < 0) continue;
+        tally.answered++;
+        tally.classes[known->truth].hits++;
+        if (i >= check->size / 2) withholding_test(&tally, (uint32_t)known->truth, spot_test(rule, known));
+    }
+    return withholding_find(&tally, rule->pool.classes);
+}
+
+/* No odds decide such a case. */
+static void spot_withhold(struct spot_rule *rule, uint8_t *fates, const struct credimus_ballots *verdicts) {
+    const struct spot_check *check = rule->check;
+    *check->ret_withheld = spot_find_doubts(rule, fates, verdicts->answers);
+    rule->withheld = check->ret_withheld->doubted;
+    for (uint32_t row = 0; row < check->votes->rows && rule->withheld != 0; row++) {
+        if (fates[row] != CREDIMUS_SPOT_DECIDED || !(rule->withheld >> verdicts->answers[row] & 1)) continue;
+        fates[row] = CREDIMUS_SPOT_UNSURE;
+        verdicts->answers[row] = CREDIMUS_NO_ANSWER;
+        verdicts->odds[row] = 1;
+        check->ret_withheld->verdicts++;
+    }
+}
+
 /* The report. */
 
 /* By class, the draw decides how deep each class's verdicts reach, so the risk is shared among all classes and depths. */
@@ -108,12 +151,10 @@ static void spot_report_test(const struct spot_rule *rule, struct credimus_spot_
     report->tested = rule->calibration.known;
     report->mistakes = rule->calibration.mistakes;
     for (uint32_t i = check->size / 2; i < check->size; i++) {
-        struct conformal_guess guess = spot_guess(rule, check->sample[i].row);
-        guess.gap += 1; /* so that a mistake does not hold itself back */
-        const bool is_decided = conformal_cast(&rule->calibration, guess).odds >= check->terms.one_in;
-        if (check->tested != NULL) check->tested[i] = (int8_t)(is_decided ? guess.answer : CREDIMUS_NO_ANSWER);
-        report->tested_decided += is_decided;
-        report->tested_wrong += is_decided && guess.answer != check->sample[i].truth;
+        const int8_t verdict = spot_test(rule, &check->sample[i]);
+        if (check->tested != NULL) check->tested[i] = verdict;
+        report->tested_decided += verdict >= 0;
+        report->tested_wrong += verdict >= 0 && verdict != check->sample[i].truth;
         if (check->sample[i].truth >= 0) tested_of[check->sample[i].truth]++;
     }
     for (uint32_t c = 1; c < rule->pool.classes; c++)
@@ -143,6 +184,7 @@ void spot_decide(const struct spot_check *check, void *memory, uint8_t *ret_fate
     if (check->terms.is_by_class) opinion_balance(&rule.pool, check->sample, check->size / 2);
     spot_calibrate(&rule, steps);
     spot_judge(&rule, ret_fates, ret_verdicts);
+    if (check->ret_withheld != NULL) spot_withhold(&rule, ret_fates, ret_verdicts);
 
     *ret_report = (struct credimus_spot_report){.confidence = check->terms.confidence > 0 ? check->terms.confidence
                                                                                           : SPOT_CONFIDENCE_DEFAULT};

@@ -8,6 +8,7 @@
 #define CONFORMAL_SPOT_CHECK_H
 
 #include "conformal/opinion_pool.h"
+#include "conformal/withholding.h"
 
 struct spot_check {
     const struct credimus_votes *votes;
@@ -19,6 +20,7 @@ struct spot_check {
     int8_t *tested; /* NULL, or like `sample`: gets the verdict that each case of the second half would have had */
     const struct crowd_votes *crowd;          /* may be NULL */
     struct credimus_spot_member *ret_members; /* NULL, or it gets all members; a report has only the first 256 */
+    struct withholding *ret_withheld; /* gets the reasons for withholding verdicts. NULL keeps the doubted ones */
 };
 
 /* As credimus_spot_reach. */

@@ -27,6 +27,7 @@ struct draw_state {
     uint16_t *ballots;
     int8_t *tested;
     struct spot_check decided; /* last */
+    struct withholding withheld;
 };
 
 static void *draw_take(struct credimus_draw *memory, size_t *used, size_t bytes) {
@@ -119,7 +120,7 @@ uint32_t draw_usual_witnesses(const struct credimus_votes *votes, const struct c
     return quorum_minority(draw_panel_size(votes, crowd)) + 1;
 }
 
-/* Completes a new stamp, or holds the votes against an old one. */
+/* Completes a new stamp, or holds the votes against an old one. The text is for the lots, which withholding does not change. */
 static enum status draw_stamp(struct draw_state *state, char ret_text[CREDIMUS_STAMP_SIZE], const char **ret_fault) {
     struct credimus_stamp *stamp = &state->shown.stamp;
     struct hash digest;
@@ -131,10 +132,13 @@ static enum status draw_stamp(struct draw_state *state, char ret_text[CREDIMUS_S
         (stamp->members != state->votes.members_count || memcmp(stamp->digest, digest.bytes, HASH_BYTES) != 0))
         return library_refuse(STATUS_CONFLICT,
                               "votes: they have changed since the draw, or the sample is of other votes", ret_fault);
+    const bool withholds = stamp->members == 0 || stamp->withholds;
     stamp->members = state->votes.members_count;
     memcpy(stamp->digest, digest.bytes, HASH_BYTES);
+    stamp->withholds = false;
     credimus_stamp_write(stamp, ret_text);
     TRY((enum status)credimus_stamp_read(ret_text, strlen(ret_text), stamp, ret_fault));
+    stamp->withholds = withholds;
     if (stamp->size <= state->shown.cases) return STATUS_OK;
     return library_refuse(STATUS_TOO_MANY, "size: the sample is larger than the table", ret_fault);
 }
@@ -218,7 +222,8 @@ int credimus_spot_decide(struct credimus_draw *draw, const int8_t *truths, const
                                      .terms = *terms,
                                      .tested = state->tested,
                                      .crowd = state->crowd,
-                                     .ret_members = state->members};
+                                     .ret_members = state->members,
+                                     .ret_withheld = draw->stamp.withholds ? &state->withheld : NULL};
     spot_decide(&check, state->rule, fates, verdicts, report);
     state->decided = check;
     return 0;

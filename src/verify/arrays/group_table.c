@@ -239,7 +239,13 @@ void group_table_decide(struct group_table *table) {
     for (uint32_t i = 0; i < check->size; i++) truths[table->drawn[i]] = check->answers[i];
     for (uint32_t i = 0; i < check->size; i++)
         work->sample[i] = (struct opinion_known){.row = work->lots[i].row, .truth = truths[work->lots[i].row]};
+    const bool is_final = check->stage == CHECK_FINAL;
+    table->spot.ret_withheld = check->withholds && !is_final ? &table->withheld : NULL;
     spot_decide(&table->spot, work->rule, table->fates, &table->verdicts, &table->report);
+    if (is_final && check->summary.decided < table->report.rows[CREDIMUS_SPOT_DECIDED]) {
+        table->spot.ret_withheld = &table->withheld;
+        spot_decide(&table->spot, work->rule, table->fates, &table->verdicts, &table->report);
+    }
     group_table_sum_up(work);
 }
 

@@ -20,6 +20,7 @@ struct group_table {
     uint8_t *fates;
     struct credimus_ballots verdicts;
     struct credimus_spot_report report;
+    struct withholding withheld;
     struct check_summary summary;
 };
 
@@ -27,7 +28,7 @@ size_t group_table_bytes(const struct group_check *check, size_t boxes_bytes);
 /* For a check that is drawn. Its boxes lie end to end, newest first, and the caller has checked their hashes. `table` has
  * group_table_bytes, aligned as by malloc. A decoding error, or STATUS_BAD_PROOF if they don't hold its cases. */
 enum status group_table_draw(const struct group_check *check, struct slice boxes, struct group_table *table) MUST_USE;
-/* Once the record has answers. */
+/* Once the record has answers. A final record does not say whether it withholds, but its number of verdicts shows that. */
 void group_table_decide(struct group_table *table);
 struct check_row group_table_row(const struct group_table *table, uint32_t row);
 /* The strict finding on those drawn cases of a decided table that were sealed at or after this second. */

@@ -9,6 +9,8 @@
 #define STAMP_VERSION "spot1-"
 /* More than 256 members have another digest (conformal/lottery.c). */
 #define STAMP_CROWD "spot2-"
+/* Either of them, whose doubted verdicts are withheld. */
+#define STAMP_WITHHOLDING "spot3-"
 
 /* A spreadsheet shows and saves a longer number with an exponent. */
 enum { SAMPLE_DIGITS_MAX = 11 };
@@ -38,7 +40,8 @@ void credimus_stamp_write(const struct credimus_stamp *stamp, char text[CREDIMUS
     char digest[1 + 2 * HASH_BYTES + 1] = "-";
     struct writer writer = writer_of(text, CREDIMUS_STAMP_SIZE - 1);
     bytes_to_hex(stamp->digest, HASH_BYTES, digest + 1);
-    writer_put_text(&writer, stamp->members > MEMBERS_MAX ? STAMP_CROWD : STAMP_VERSION);
+    const char *keeping = stamp->members > MEMBERS_MAX ? STAMP_CROWD : STAMP_VERSION;
+    writer_put_text(&writer, stamp->withholds ? STAMP_WITHHOLDING : keeping);
     for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
         writer_put_decimal(&writer, numbers[i]);
         writer_put_u8(&writer, '-');
@@ -61,7 +64,8 @@ static const char *stamp_parse(struct slice text, struct credimus_stamp *stamp) 
     char again[CREDIMUS_STAMP_SIZE];
     struct slice rest = text;
     const bool is_crowd = sample_skip(&rest, STAMP_CROWD);
-    if (!is_crowd && !sample_skip(&rest, STAMP_VERSION)) return unknown;
+    stamp->withholds = !is_crowd && sample_skip(&rest, STAMP_WITHHOLDING);
+    if (!is_crowd && !stamp->withholds && !sample_skip(&rest, STAMP_VERSION)) return unknown;
     if (!stamp_take_number(&rest, 2, CREDIMUS_SAMPLE_MAX, &stamp->size) ||
         !stamp_take_number(&rest, 1, CROWD_MEMBERS_MAX, &stamp->members))
         return damaged;

@@ -32,16 +32,25 @@ static void figures_count_sample(struct figures *figures) {
         const int8_t truth = check->sample[i].truth;
         figures->blanks += truth < 0;
         if (truth < 0) continue;
-        struct figures_class *class = &figures->classes[truth];
-        class->share.hits++;
+        figures->classes[truth].share.hits++;
         if (i < check->size / 2) continue;
         const int8_t verdict = check->tested[i];
-        class->undecided += verdict < 0;
+        withholding_test(&figures->tally, (uint32_t)truth, verdict);
         if (verdict < 0) continue;
-        class->found += verdict == truth;
-        class->missed += verdict != truth;
         figures->tested_verdicts++;
         figures->tested_wrong += verdict != truth;
+    }
+}
+
+static void figures_complete_tally(struct figures *figures) {
+    struct withholding_tally *tally = &figures->tally;
+    tally->cases = figures->check->cases;
+    tally->answered = figures->check->size - figures->blanks;
+    tally->verdicts = figures->decided;
+    tally->undecided = figures->undecided;
+    for (uint32_t c = 0; c < figures->check->votes->classes_count; c++) {
+        tally->classes[c].hits = figures->classes[c].share.hits;
+        tally->classes[c].labels = figures->classes[c].labels;
     }
 }
 
@@ -54,6 +63,7 @@ void figures_count(const struct spot_check *check, const struct credimus_spot_ta
     figures_count_sample(ret_figures);
     ret_figures->undecided = ret_figures->unchecked - ret_figures->decided - ret_figures->reviewed;
     ret_figures->labelled = check->cases - ret_figures->blanks - ret_figures->undecided - ret_figures->classless;
+    figures_complete_tally(ret_figures);
 }
 
 /* Put the cases that have the property first: all of them come before the next drawn case. That gives the hypergeometric limit. */

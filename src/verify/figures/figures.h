@@ -22,10 +22,7 @@ struct figures_range {
 
 struct figures_class {
     uint32_t verdicts, labels,
-        answers; /* its labels are people's answers, and the verdicts that nobody has reviewed */
-    /* In the sample's second half: what its cases would get, and how many cases would get it as their verdict. That half has set the
-     * threshold, so its mistakes say nothing of the table's, and are shown to nobody but released programs. */
-    uint32_t found, missed, undecided;
+        answers;                /* its labels are people's answers, and the verdicts that nobody has reviewed */
     struct figures_share share; /* by the sample alone */
 };
 
@@ -43,6 +40,7 @@ struct figures {
     uint32_t classless;                     /* reviews which say that no class fits */
     uint32_t tested_verdicts, tested_wrong; /* in the second half, without its blanks */
     struct figures_class classes[HYPOTHESES_MAX];
+    struct withholding_tally tally; /* of the table as it now is */
 
     /* These and the intervals take longer, and are set by figures_complete. */
     struct figures_share *accuracies; /* by member */

@@ -10,20 +10,42 @@ static void figures_begin_warning(struct prose *prose, uint32_t *count) {
 
 static void figures_end_warning(struct prose *prose) { prose_put(prose, prose->is_html ? "</p>\n" : "'"); }
 
+static void figures_name_classes(struct prose *prose, const struct figures *figures, uint64_t classes) {
+    uint32_t named = 0;
+    for (uint32_t c = 0; c < figures->check->votes->classes_count; c++)
+        if (classes >> c & 1 && ++named <= FIGURES_NAMED_MAX)
+            prose_put(prose, "%s`%s`", named > 1 ? ", " : "", figures->check->votes->classes[c]);
+    if (named > FIGURES_NAMED_MAX) prose_put(prose, " and %u more", named - FIGURES_NAMED_MAX);
+}
+
+static void figures_warn_of_withholding(struct prose *prose, const struct figures *figures, uint32_t *count) {
+    const struct withholding *withheld = figures->check->ret_withheld;
+    if (withheld == NULL || withheld->verdicts == 0) return;
+    figures_begin_warning(prose, count);
+    prose_put(prose, "%u cases are undecided because their verdicts are withheld: ", withheld->verdicts);
+    figures_name_classes(prose, figures, withheld->doubted);
+    prose_put(prose, ". In the sample, ");
+    if (withheld->missed != 0) {
+        prose_put(prose, "the verdicts miss most cases of ");
+        figures_name_classes(prose, figures, withheld->missed);
+        prose_put(prose, withheld->mostly_wrong != 0 ? ", and " : ".");
+    }
+    if (withheld->mostly_wrong != 0) prose_put(prose, "such verdicts are wrong at least as often as right.");
+    if (figures->remarks_count == 0) prose_put(prose, " To have them all the same, add --keep-doubted.");
+    figures_end_warning(prose);
+}
+
 /* The verdicts give its cases to other classes, and people's answers do not make up for that. */
-static bool figures_is_missed(const struct figures *figures, const struct figures_class *class) {
-    if (class->missed <= class->found || (class->verdicts > 0 && class->missed == 1)) return false;
-    uint32_t undecided = 0;
-    for (uint32_t c = 0; c < figures->check->votes->classes_count; c++) undecided += figures->classes[c].undecided;
-    const double reached = class->labels + figures->undecided * figures_ratio(class->undecided, undecided);
-    return 2 * reached < figures_expected(figures, class) && figures->decided > reached;
+static bool figures_is_missed(const struct figures *figures, uint32_t c) {
+    return (figures->tally.classes[c].missed > 1 || figures->classes[c].verdicts == 0) &&
+           withholding_is_missed(&figures->tally, c);
 }
 
 static void figures_warn_of_classes(struct prose *prose, const struct figures *figures, uint32_t *count) {
     uint32_t missed = 0;
     for (uint32_t c = 0; c < figures->check->votes->classes_count; c++) {
         const struct figures_class *class = &figures->classes[c];
-        if (!figures_is_missed(figures, class) || ++missed > FIGURES_NAMED_MAX) continue;
+        if (!figures_is_missed(figures, c) || ++missed > FIGURES_NAMED_MAX) continue;
         if (missed == 1) figures_begin_warning(prose, count);
         prose_put(
             prose,
@@ -104,6 +126,7 @@ static void figures_warn_of_refutation(struct prose *prose, const struct figures
 void figures_put_warnings(struct prose *prose, const struct figures *figures) {
     uint32_t count = 0;
     if (!prose->is_html) prose_put(prose, "[");
+    figures_warn_of_withholding(prose, figures, &count);
     figures_warn_of_refutation(prose, figures, &count);
     if (figures->decided + figures->undecided > 0 || figures->reviewed == 0)
         figures_warn_of_members(prose, figures, &count);

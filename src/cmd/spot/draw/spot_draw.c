@@ -144,6 +144,7 @@ enum status spot_draw_from_files(struct spot_sample *sample, struct spot_votes *
         spot_texts_add(&sample->session->notes,
                        json_string("The draw's seed was chosen with --seed, and not at random."));
     credimus_stamp_write(&sample->draw->stamp, sample->stamp);
+    if (option_given(invocation, SPOT_KEEP_DOUBTED)) sample->draw->stamp.withholds = false;
     spot_show_progress(sample->session, 1, 2);
     if (spot_only_draws(invocation) && !option_given(invocation, SPOT_ONE_IN) && !is_advised) {
         const uint32_t reach = credimus_spot_reach(sample->draw->cases, stamp->size, sample->terms.confidence);

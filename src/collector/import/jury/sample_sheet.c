@@ -118,7 +118,8 @@ static size_t sample_header_bytes(struct slice text) {
 
 bool sample_is_stamped(struct slice text) {
     text.bytes = num_min_size(text.bytes, SAMPLE_HEAD_BYTES);
-    return scan_has(text, "spot1-") || scan_has(text, "spot2-") || scan_has(text, SAMPLE_GROUP_MARK);
+    return scan_has(text, "spot1-") || scan_has(text, "spot2-") || scan_has(text, "spot3-") ||
+           scan_has(text, SAMPLE_GROUP_MARK);
 }
 
 /* A labelling tool's export has the sheet's columns too, but its answers stand elsewhere. */

@@ -203,7 +203,7 @@ enum status group_check_take(struct reader *reader, struct group_check *ret_chec
     TRY(cbor_take_uint(reader, &ret_check->ended_us));
     TRY(field_take_u32(reader, CHECK_LAPSED, &stage));
     ret_check->stage = (enum check_stage)stage;
-    ret_check->is_strict = false;
+    ret_check->is_strict = ret_check->withholds = false;
     return group_check_take_result(reader, ret_check);
 }
 

@@ -83,6 +83,7 @@ struct group_check {
     struct hash nonce, block;
     uint64_t opened_us;
     bool is_strict; /* of its finding. Only the state of an open check has this; a record that is read does not say */
+    bool withholds; /* likewise: its doubted verdicts (conformal/withholding.h) */
 
     uint64_t ended_us; /* 0 while it is open */
     enum check_stage stage;

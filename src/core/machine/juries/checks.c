@@ -104,6 +104,7 @@ static void checks_open(struct machine *machine, uint32_t slot, uint32_t member,
     check->block = machine->block;
     check->opened_us = machine->setting.now_us;
     check->is_strict = machine->setting.rules >= RULES_STRICT_FINDING;
+    check->withholds = machine->setting.rules >= RULES_WITHHOLDING;
     topic->open.lapses_us = subjects_after(check->opened_us, topic->shown.record.terms.jury.checkers.limit_us);
     topic->shown.record.checks.opened++;
     topic->is_stale = true;

@@ -8,6 +8,7 @@ OUTLET_COVERS(struct open_check, sizeof(struct group_check) + 112 + MEMBERS_MAX 
 static void checks_save_open(const struct machine *machine, const struct open_check *open, struct outlet *outlet) {
     const uint32_t places = machine_places(machine);
     if (machine->setting.rules >= RULES_STRICT_FINDING) outlet_put_flag(outlet, open->record.is_strict);
+    if (machine->setting.rules >= RULES_WITHHOLDING) outlet_put_flag(outlet, open->record.withholds);
     outlet_put_u64(outlet, open->lapses_us);
     outlet_put_u64(outlet, open->turn_ends_us);
     for (uint32_t m = 0; m < places; m++) {
@@ -52,6 +53,7 @@ static enum status checks_load_open(const struct machine *machine, struct open_c
     if (check->stage >= CHECK_FINAL || check->members[check->members_count - 1].place >= places)
         return STATUS_BAD_VALUE;
     if (machine->setting.rules >= RULES_STRICT_FINDING) TRY(reader_flag(reader, &open->record.is_strict));
+    if (machine->setting.rules >= RULES_WITHHOLDING) TRY(reader_flag(reader, &open->record.withholds));
     TRY(reader_u64(reader, &open->lapses_us));
     TRY(reader_u64(reader, &open->turn_ends_us));
     for (uint32_t m = 0; m < places; m++) {
