@@ -148,6 +148,9 @@ struct credimus_topic_batch {
     size_t count; /* at most CREDIMUS_READINGS_MAX */
     /* For answers, room for each row's refusal: a stable name such as "NOT_SEALED", or empty. May be NULL. */
     char (*refusals)[CREDIMUS_ERROR_NAME_SIZE];
+    /* A report or a vote that differs from the member's earlier one on its subject gives CREDIMUS_E_REFUSED, after all rows are sent:
+     * the subject has probably been used twice. Not 0: such rows are only counted. */
+    size_t keeps_earlier;
 
     /* The call writes the rest. The first five add up to `count`. */
     size_t accepted;

@@ -1,6 +1,5 @@
 """The group's rule without a group. libcredimus applies it; this file turns a table into quanta, or says why not."""
 
-import warnings
 from collections.abc import Callable, Iterable, Mapping
 from ctypes import c_int64, c_uint32
 from decimal import Context, Decimal
@@ -146,8 +145,8 @@ def terms_of(
 ) -> _library.Table:
     """All of a table but its totals."""
     quanta = DECIDE_AT_QUANTA if decide_at is None else _quanta(decide_at, "decide_at")
-    if 900_000_000 <= quanta < 10**9 and quanta % 1000 == 0:
-        warnings.warn(f"decide_at={decide_at} is in nats, under 3 to 1; for 99 to 1, give math.log(99)", stacklevel=3)
+    if 700_000_000 <= quanta < 10**9 and quanta % 1000 == 0:
+        raise ValueError(f"decide_at={decide_at} is in nats, under 3 to 1; for odds of K to 1, give math.log(K)")
     members, rows, columns = members_of(table), len(table.entries), len(names.texts)
     if (index := index_of(weights)) is not None and table.labels in (None, list(index)):
         weights = listed(weights, "weights")  # as in decide(frame[classes].to_numpy(), weights=frame["trust"])

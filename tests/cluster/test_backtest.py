@@ -190,8 +190,7 @@ def no_order_of_columns_rows_or_files_changes_a_verdict(folder: Path) -> None:
     table(folder / "truth.csv", "subject,truth", sorted((f"q{i}", t) for i, t in enumerate(stream.truths)))
     dice.shuffle(rows)
     table(files[6], "id,note,mild,hot,cold", rows)
-    assert result(folder, files[2], *files[:2], *files[3:])[0] == wanted
-    assert "different orders, so that of" in run(folder, *files, "--answers", "truth.csv").stderr
+    assert "different orders" in run(folder, *files, "--answers", "truth.csv", expect=1).stderr
 
 
 def a_question_needs_a_quorum(folder: Path) -> None:

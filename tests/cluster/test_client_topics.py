@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from unittest import mock
 
 from cluster import WATCHDOG_S, Cluster, Member
 from topic_calls import FINAL, Calls, adopt
@@ -42,6 +43,11 @@ def check_earning(members: list[Calls]) -> str:
 
     assert members[1].answer([["p0", "worn"]])[:2] == (REFUSED, "NOT_CHECKER")
     members[0].report(NAMES, [["open", 0, -1]])
+    assert members[0].report(NAMES, [["open", 0, -1]]).code == 0
+    again = members[0].report(NAMES, [["open", -1, 0]])
+    assert (again.code, again.counts) == (REFUSED, {"repeated": 1, "different": 1}), again
+    with mock.patch.dict("os.environ", KEEPS_EARLIER="1"):
+        assert members[0].report(NAMES, [["open", -1, 0]]).code == 0
     rows = [["p0", "sound"], ["nothing", "worn"], ["p1", "rusty"], ["open", "worn"], ["p2", "?"]]
     said = checker.answer(rows)
     assert said[:3] == (REFUSED, "UNKNOWN_QUESTION", 1), said

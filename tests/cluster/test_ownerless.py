@@ -73,7 +73,8 @@ def ask_says_what_it_joins(cluster: Cluster) -> None:
     verify(cluster, "ended", "--valid-only")
     assert "under another title" in ask(cluster, "ended", "--owned", title="Safe?")[1]
     assert "list them as yes,no" in ask(cluster, "ended", "--owned", order="no,yes")[1]
-    assert "2.69 to 1" in ask(cluster, "odds", "--decide-at", "0.99")[1]
+    question, said = ask(cluster, "odds", "--decide-at", "0.99")
+    assert not question and "2.69 to 1" in said
     for options in (["1"], ["2.5"], ["9", "--canary", "no"], ["9", "--decide-at", "3"], ["9", "--mode", "pool"]):
         question, said = ask(cluster, "bad", "--one-in", *options)
         assert not question and ("one_in" in said or "one-in" in said), said

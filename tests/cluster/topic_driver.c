@@ -39,7 +39,8 @@ static int topic_driver_write(struct credimus_client *client, const char *topic,
                                          .topic = topic,
                                          .subjects = columns[0],
                                          .count = topic_driver_read(),
-                                         .refusals = refusals};
+                                         .refusals = refusals,
+                                         .keeps_earlier = getenv("KEEPS_EARLIER") != NULL};
     const int ack = (int)topic_driver_number(words[1]);
     const uint32_t width = (uint32_t)count - 2;
     int code;

@@ -124,7 +124,7 @@ class Many(unittest.TestCase):
             ([None], "No member has reported"),
         ]:
             self.assertIn(words, decide(totals, ["yes", "no"]).explain())
-        self.assertWarnsRegex(UserWarning, "in nats", decide, [[1, 0]], decide_at=0.99)
+        self.assertRaisesRegex(ValueError, "in nats", decide, [[1, 0]], decide_at=0.99)
 
     def test_no_large_table_is_copied_whole(self) -> None:
         tables = chance.normal(-3, 1, (60_000, 10, 2)).astype(np.float32)

@@ -224,6 +224,11 @@ static int batches_send_all(struct credimus_client *client, struct batches_call 
         SESSION_TRY(requests_persist(client, batches_post, call));
         if (call->said.code == 0 && call->said.detail.text[0] == '\0') call->said = client->outcome;
     }
+    if (call->batch.different > 0 && !call->batch.keeps_earlier)
+        return session_say(
+            client, CREDIMUS_E_REFUSED,
+            "%zu rows differ from this member's earlier ones, which stay; use new subjects, or set keeps_earlier",
+            call->batch.different);
     client->outcome = call->said;
     return client->outcome.code;
 }
@@ -238,7 +243,8 @@ static int batches_begin(struct credimus_client *client, struct credimus_topic_b
                                                 .topic = taken.topic,
                                                 .subjects = taken.subjects,
                                                 .count = taken.count,
-                                                .refusals = taken.refusals};
+                                                .refusals = taken.refusals,
+                                                .keeps_earlier = taken.keeps_earlier};
     *given = call->batch;
     SESSION_TRY(session_take_ack(client, ack, &call->ack));
     SESSION_TRY(session_check_topic(client, taken.topic));

@@ -148,14 +148,14 @@ static void ask_print_caveat(const char *mode) {
         stderr);
 }
 
-/* From a half to 1, it is probably meant as a probability. */
-static void ask_print_odds(const struct invocation *invocation) {
+/* Above 2 to 1 and below 1 nat, it is probably meant as a probability. */
+static int ask_check_odds(const struct invocation *invocation) {
     double nats = strtod(option_text(invocation, OPTION_DECIDE_AT, "1"), NULL);
-    if (nats < 0.5 || nats >= 1) return;
-    (void)fprintf(
-        stderr,
-        "credimus ask: warning: --decide-at is in nats, so %g means odds of only %.2f to 1; for 99 to 1, use --one-in 99\n",
-        nats, exp(nats));
+    if (!(nats >= 0.7 && nats < 1)) return COMMAND_DONE;
+    return command_misuse(invocation,
+                          "--decide-at is in nats, so %g means odds of only %.2f to 1; for 99 to 1, use --one-in 99. "
+                          "If you do want low odds, give 0.693 or 1",
+                          nats, exp(nats));
 }
 
 static void ask_print_existing(const json_t *answer) {
@@ -198,7 +198,6 @@ static int ask_post(const struct invocation *invocation, const char *ack) {
     if (code == COMMAND_DONE) {
         code = print_asked(invocation, &reply, ack);
         ask_print_caveat(ask_mode_of(invocation));
-        ask_print_odds(invocation);
         reply_free(&reply);
     }
     client_close(client);
@@ -255,6 +254,7 @@ static int ask_run(const struct invocation *invocation) {
     int code = ask_check_evidence(invocation);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "committed", &ack);
     if (code == COMMAND_DONE) code = ask_check_durations(invocation);
+    if (code == COMMAND_DONE) code = ask_check_odds(invocation);
     return code == COMMAND_DONE ? ask_post(invocation, ack) : code;
 }
 

@@ -6,11 +6,7 @@
 #include "cmd/terminal/output.h"
 #include "subject/title.h"
 
-void markings_note_name(const char *name) {
-    enum marking marking = MARKING_GREEN;
-    while (marking < MARKING_RED && (name == NULL || strcmp(name, marking_names[marking]) != 0)) marking++;
-    output_mark(marking, false);
-}
+void markings_note_name(const char *name) { output_mark(marking_named(name, MARKING_RED), false); }
 
 void markings_note_topic(struct client *client, struct slice topic) {
     char path[sizeof "/v1/topics/" + TOPIC_NAME_BYTES_MAX];

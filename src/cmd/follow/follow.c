@@ -277,7 +277,7 @@ static int follow_open_mirror(struct follow_case *run) {
     enum marking marking = MARKING_GREEN;
     int code = option_word(run->invocation, OPTION_PUBLISH_MARKING, marking_names, marking_names[marking], &name);
     if (code != COMMAND_DONE || directory == NULL) return code;
-    while (strcmp(marking_names[marking], name) != 0) marking++;
+    marking = marking_named(name, marking);
     enum status status =
         mirror_open(directory, run->follower.settings.topic, marking, &run->follower.mirror, &detail);
     return follow_refuse(run->invocation, status, &detail);
@@ -321,7 +321,12 @@ static void follow_allow_stored_sources(const struct list_follower *follower) {
     const bool has_list =
         config_path(directory, JOURNAL_LIST_FILE, path, sizeof path) == STATUS_OK && access(path, F_OK) == 0;
     if (config_path(directory, JOURNAL_CLEARTEXT_FILE, path, sizeof path) != STATUS_OK) return;
-    if (file_read(path, false, urls, sizeof urls - 1, &bytes, &detail) != STATUS_OK) {
+    const enum status status = file_read(path, false, urls, sizeof urls - 1, &bytes, &detail);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND) {
+        node_log(LOG_WARNING, "%s", detail.text);
+        return;
+    }
+    if (status == STATUS_NOT_FOUND) {
         for (uint32_t i = 0; has_list && i < follower->settings.targets_count; i++) {
             const struct fetcher_target *target = &follower->settings.targets[i];
             if (target->token == NULL || own_feed_is_safe(target->url)) continue;

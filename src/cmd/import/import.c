@@ -266,10 +266,8 @@ static int import_prepare_reading(struct import *import, const char *question, s
     ret_reading->layouts = import->run.importer.layouts;
     ret_reading->name = import->input.name;
     ret_reading->sheet = import->input.sheet;
-    enum marking marking = MARKING_RED;
-    while (import->topic != NULL && marking > MARKING_GREEN &&
-           strcmp(reply_text(import->topic, "marking", ""), marking_names[marking]) != 0)
-        marking--;
+    const enum marking marking =
+        import->topic != NULL ? marking_named(reply_text(import->topic, "marking", ""), MARKING_GREEN) : MARKING_RED;
     if (code != COMMAND_DONE || ret_reading->widest <= marking) return code;
     return command_refuse(invocation, status_name(STATUS_CONFLICT),
                           "the topic has a weaker marking than --tlp; nothing was submitted");

@@ -144,9 +144,7 @@ static json_t *indicator_markings(const char *name) {
     static const char *const ids[MARKINGS] = {
         "34098fce-860f-48ae-8e50-ebd3cc5da41f", "f88d31f6-486f-44da-b317-01333bde0b82",
         "939a9414-2ddd-4d32-a0cd-375ea402b003", "5e57c739-391a-4eb3-b6be-7d15ca92d5ed"};
-    unsigned marking = MARKING_GREEN;
-    while (marking < MARKING_RED && strcmp(name, marking_names[marking]) != 0) marking++;
-    return json_pack("[s+]", "marking-definition--", ids[marking]);
+    return json_pack("[s+]", "marking-definition--", ids[marking_named(name, MARKING_RED)]);
 }
 
 json_t *indicator_of(const struct indicator_verdict *verdict, const struct indicator_options *options,

@@ -11,6 +11,12 @@ _Static_assert(JURY_STRENGTHS_BYTES_MAX + 16 + 11 * JURY_HYPOTHESES_MAX <=
 
 const char *const marking_names[MARKINGS + 1] = {"green", "amber", "amber+strict", "red", NULL};
 
+enum marking marking_named(const char *name, enum marking otherwise) {
+    for (enum marking marking = MARKING_GREEN; name != NULL && marking <= MARKING_RED; marking++)
+        if (slice_equal(slice_of_text(name), slice_of_text(marking_names[marking]))) return marking;
+    return otherwise;
+}
+
 static bool terms_amount_valid(int64_t amount, int64_t least) {
     return amount >= least && amount <= PARAMETER_LIMIT_QUANTA;
 }

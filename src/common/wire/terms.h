@@ -46,6 +46,8 @@ static inline bool mode_has_totals(enum question_mode mode) { return mode == MOD
 enum marking { MARKING_GREEN, MARKING_AMBER, MARKING_AMBER_STRICT, MARKING_RED, MARKINGS };
 /* "green", "amber", "amber+strict", "red". */
 extern const char *const marking_names[MARKINGS + 1];
+/* `otherwise` if the name is NULL or no marking's. */
+enum marking marking_named(const char *name, enum marking otherwise);
 
 /* How verdicts under some terms fared on known answers that were not used to choose the terms. All zeros: unmeasured. */
 struct measured_accuracy {

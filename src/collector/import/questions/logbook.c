@@ -265,7 +265,7 @@ static uint32_t logbook_find_ready(const struct logbook_work *work, const uint32
     return UINT32_MAX;
 }
 
-/* Returns whether the sensors agree. */
+/* Returns whether the sensors agree. If not, the order is unfinished. */
 static bool logbook_merge_orders(struct logbook_work *work, uint32_t *ret_order) {
     const struct logbook *logbook = work->logbook;
     size_t next[MEMBERS_MAX] = {0};
@@ -273,14 +273,12 @@ static bool logbook_merge_orders(struct logbook_work *work, uint32_t *ret_order)
     CHECK(is_taken != NULL);
     for (uint32_t m = 0; m < logbook->count; m++)
         if (work->columns[m].list == NULL) logbook_list_rows(work, m);
-    for (size_t at = 0; at < logbook->questions; at++) {
+    for (size_t at = 0; at < logbook->questions && do_agree; at++) {
         uint32_t heads[MEMBERS_MAX];
         for (uint32_t m = 0; m < logbook->count; m++) heads[m] = logbook_head(&work->columns[m], &next[m], is_taken);
-        uint32_t place = logbook_find_ready(work, heads);
-        do_agree &= place != UINT32_MAX;
-        for (uint32_t m = 0; place == UINT32_MAX && m < logbook->count; m++) place = heads[m];
-        CHECK(place != UINT32_MAX);
-        is_taken[ret_order[at] = place] = true;
+        const uint32_t place = logbook_find_ready(work, heads);
+        do_agree = place != UINT32_MAX;
+        if (do_agree) is_taken[ret_order[at] = place] = true;
     }
     free(is_taken);
     return do_agree;
@@ -296,21 +294,21 @@ static void *logbook_reordered(const struct logbook *logbook, void *column, size
     return reordered;
 }
 
-static void logbook_order(const struct importer *importer, struct logbook_work *work) {
+static enum status logbook_order(struct importer *importer, struct logbook_work *work) {
     struct logbook *logbook = work->logbook;
     bool is_in_order = true;
     for (uint32_t m = 0; m < logbook->count; m++) is_in_order &= work->columns[m].list == NULL;
-    if (is_in_order) return;
+    if (is_in_order) return STATUS_OK;
     logbook->order = calloc(logbook->questions, sizeof *logbook->order);
     CHECK(logbook->order != NULL);
     if (!logbook_merge_orders(work, logbook->order))
-        importer_note(
-            importer,
-            "warning: the sensors have their questions in different orders, so that of %s is taken. It must be the order of time, or the backtest flatters them",
-            logbook->names[0]);
+        return importer_fail(
+            importer, STATUS_CONFLICT,
+            "the sensors have their questions in different orders. Sort all rows by time, since any other order flatters the sensors");
     for (uint32_t m = 0; m < logbook->count; m++)
         logbook->reports[m] = logbook_reordered(logbook, logbook->reports[m], work->each);
     logbook->truths = logbook_reordered(logbook, logbook->truths, 1);
+    return STATUS_OK;
 }
 
 /* Files. */
@@ -419,12 +417,12 @@ enum status logbook_load(struct importer *importer, const char *const *places, s
     struct track_file file = {
         .take = logbook_take_report, .context = &work, .is_joined = true, .accounts = &accounts};
     struct input inputs[2] = {0};
-    const enum status status = logbook_read_all(importer, places, count, answers, inputs, &file);
+    enum status status = logbook_read_all(importer, places, count, answers, inputs, &file);
     account_groups_print(&accounts, importer);
     input_free(&inputs[0]);
     input_free(&inputs[1]);
     if (status == STATUS_OK) logbook->subjects = dictionary_dissolve(&work.subjects, &logbook->offsets);
-    if (status == STATUS_OK) logbook_order(importer, &work);
+    if (status == STATUS_OK) status = logbook_order(importer, &work);
     dictionary_free(&work.subjects);
     for (uint32_t m = 0; m < logbook->count; m++) {
         free(work.columns[m].judge);

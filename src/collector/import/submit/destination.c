@@ -64,10 +64,7 @@ static const json_t *destination_topic_named(const struct destination *destinati
 enum marking destination_marking_of(const struct destination *destination, const json_t *belief) {
     const char *topic = reply_text(belief, "topic", NULL);
     if (topic == NULL) return MARKING_RED;
-    const char *name = reply_text(destination_topic_named(destination, topic), "marking", "");
-    enum marking marking = MARKING_RED;
-    while (marking > MARKING_GREEN && strcmp(name, marking_names[marking]) != 0) marking--;
-    return marking;
+    return marking_named(reply_text(destination_topic_named(destination, topic), "marking", ""), MARKING_GREEN);
 }
 
 /* What keeps the import out of the topic, or NULL. */
