@@ -123,7 +123,9 @@ class Draw:
             return None, 0
         return answer, lead << 22 | int.from_bytes(self.lots[subject][28:], "big") >> 10
 
-    def doubted(self, truth: dict[str, str], tested: list[tuple[str, str | None]], table: list[str | None]) -> set[str]:
+    def doubted(
+        self, truth: dict[str, str], tested: list[tuple[str, str | None]], table: list[str | None], by_class: bool
+    ) -> set[str]:
         """`tested` has the truths and verdicts of the second half, and `table` the verdicts of the unchecked cases."""
         answers = [truth[s] for s in self.first + self.second if truth[s] in self.priors]
         tested = [it for it in tested if it[0] in self.priors]
@@ -133,7 +135,7 @@ class Draw:
         doubted: set[str] = set()
         for c in self.priors:
             found, missed = tested.count((c, c)), [str(said) for right, said in wrong if right == c]
-            if sum(said == c for _, said in wrong) >= max(found, 2):
+            if not by_class and sum(said == c for _, said in wrong) >= max(found, 2):
                 doubted.add(c)
             undecided = table.count(None) * tested.count((c, None)) // max(sum(it is None for _, it in tested), 1)
             reached = table.count(c) + answers.count(c) + undecided
@@ -145,7 +147,7 @@ class Draw:
     def odds(
         self, truth: dict[str, str], confidence: int, by_class: bool, withholds_at: int = 0
     ) -> dict[str, tuple[str | None, int]]:
-        """Each unchecked case's answer and odds. Doubted verdicts at 1 in `withholds_at` are withheld, unless it is 0."""
+        """Each unchecked case's answer and odds. Doubted verdicts at 1 in `withholds_at` are withheld."""
         w = self.weigh(truth)
         for name, c in self.priors.items() if by_class else ():
             w[c] -= 2**24 * round(256 * log(1 + sum(truth[s] == name for s in self.first)))
@@ -169,5 +171,5 @@ class Draw:
         if not withholds_at:
             return rated
         unaided = [(right, verdict(*rate(said, gap and gap + 1))) for right, said, gap in tested]
-        doubted = self.doubted(truth, unaided, [verdict(*it) for it in rated.values()])
+        doubted = self.doubted(truth, unaided, [verdict(*it) for it in rated.values()], by_class)
         return {s: (it[0], 1) if verdict(*it) in doubted else it for s, it in rated.items()}

@@ -145,10 +145,19 @@ class Alone(unittest.TestCase):
     def test_the_weights_are_the_likeliest(self) -> None:
         for _, scores, truth in predictions.tables(chance):
             found = SpotCheck(scores).run(500, truth.take, seed=chance.integers(2**32))
-            lots = sorted((h(h(found.sample.draw.encode()), b"%d" % case), case) for case in found.sample.cases)
+            stamp = found.sample.draw.replace("spot3", "spot1").encode()
+            lots = sorted((h(h(stamp), b"%d" % case), case) for case in found.sample.cases)
             first = [case for _, case in lots[:250]]
             weights = [it.weight for it in found.members.values()]
             np.testing.assert_allclose(weights, likeliest_weights(scores[:, first], truth[first]), atol=0.01)
+
+    def test_verdicts_that_hide_a_class_are_withheld(self) -> None:
+        truth = (np.arange(3000) % 30 == 0).astype(int)
+        check = SpotCheck([np.zeros_like(truth)], hypotheses=[0, 1])
+        with self.assertWarnsRegex(UserWarning, "withheld.*keep_doubted=True"):
+            self.assertEqual(check.run(1000, truth.take, seed=1).decided, 0)
+        with self.assertWarnsRegex(UserWarning, "mostly missed"):
+            self.assertEqual(check.run(1000, truth.take, seed=1, keep_doubted=True).decided, 2000)
 
     def test_a_rare_class_is_found_by_class(self) -> None:
         truth = (chance.random(20000) < 0.04).astype(int)

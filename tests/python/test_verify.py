@@ -51,11 +51,13 @@ class Verify(unittest.TestCase):
         for name, met, missed in [
             ("expect", "lit", "dark"), ("expect", "lit", ""), ("min_probability", 0.95, "0.96"), ("min_margin", 2, 3),
             ("threshold", "3/4", "9/10"), ("title", got.title, ""), ("question", got.question.upper(), "0" * 32),
-            ("max_age", age + day, age - day),
         ]:  # fmt: skip
             with self.subTest(name):
                 self.assertEqual(verify(GOOD, GENESIS, **{name: met}), got)
                 self.assertRaises(UnexpectedVerdict, verify, GOOD, GENESIS, **{name: missed})
+        self.assertRaisesRegex(UnexpectedVerdict, "no signed time", verify, GOOD, GENESIS, max_age=age + day)
+        self.assertEqual(verify(GOOD, GENESIS, max_age=age + day, valid_only=True), got)
+        self.assertRaises(UnexpectedVerdict, verify, GOOD, GENESIS, max_age=age - day, valid_only=True)
 
     def test_nonsense_never_becomes_a_weaker_requirement(self) -> None:
         self.assertRaisesRegex(ValueError, "genesis.json", verify, GOOD, GOOD)

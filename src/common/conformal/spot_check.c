@@ -112,7 +112,7 @@ static struct withholding spot_find_doubts(const struct spot_rule *rule, const u
         tally.classes[known->truth].hits++;
         if (i >= check->size / 2) withholding_test(&tally, (uint32_t)known->truth, spot_test(rule, known));
     }
-    return withholding_find(&tally, rule->pool.classes);
+    return withholding_find(&tally, rule->pool.classes, check->terms.is_by_class != 0);
 }
 
 /* No odds decide such a case. */

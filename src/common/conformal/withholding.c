@@ -27,14 +27,14 @@ bool withholding_is_missed(const struct withholding_tally *tally, uint32_t class
     return 2 * reached * tally->answered < (uint64_t)tally->cases * its->hits && tally->verdicts > reached;
 }
 
-struct withholding withholding_find(const struct withholding_tally *tally, uint32_t classes) {
+struct withholding withholding_find(const struct withholding_tally *tally, uint32_t classes, bool is_by_class) {
     struct withholding found = {0};
     uint32_t right = 0, wrong = 0;
     for (uint32_t c = 0; c < classes; c++) {
         const struct withholding_class *class = &tally->classes[c];
         right += class->found;
         wrong += class->mistaken;
-        if (class->mistaken >= WITHHOLDING_MISTAKES_MIN && class->mistaken >= class->found)
+        if (!is_by_class && class->mistaken >= WITHHOLDING_MISTAKES_MIN && class->mistaken >= class->found)
             found.mostly_wrong |= UINT64_C(1) << c;
         if (class->missed < WITHHOLDING_MISTAKES_MIN || !withholding_is_missed(tally, c)) continue;
         found.missed |= UINT64_C(1) << c;

@@ -32,6 +32,7 @@ struct withholding {
 void withholding_test(struct withholding_tally *tally, uint32_t truth, int8_t verdict);
 /* Whether the table lacks more than half of the class, even once a person has answered the undecided cases. */
 bool withholding_is_missed(const struct withholding_tally *tally, uint32_t class);
-struct withholding withholding_find(const struct withholding_tally *tally, uint32_t classes);
+/* A bound by class finds a rare class at the price of many false alarms, so there only all verdicts together can be mostly wrong. */
+struct withholding withholding_find(const struct withholding_tally *tally, uint32_t classes, bool is_by_class);
 
 #endif
