@@ -99,7 +99,7 @@ def check_bad_rows(members: list[Calls]) -> None:
     assert calls.vote([["a", "worn"]]).code == ARGUMENT
     assert calls.report(NAMES, [["a", 0, 0]]).counts == {"accepted": 1}, "something of those was sent"
     again = calls.report(NAMES, [["a", 0, 0], ["earned", 0, 0]])
-    assert again.code == 0 and "accepted" not in again.counts, again
+    assert (again.code, again.counts) == (REFUSED, {"repeated": 2, "different": 1}), again
     assert calls._replace(topic="absent").follow()[:2] == (REFUSED, "UNKNOWN_TOPIC")
     assert calls._replace(topic="threats").follow().code == REFUSED
     assert calls.follow("3-00000000", wait_ms=1000 * WATCHDOG_S, timeout_ms=1000)[:2] == (REFUSED, "CONFLICT")

@@ -123,7 +123,7 @@ class SpotCheck(Batch):
             self.write("stored.csv", [[it.replace("spot3-", "spot1-") for it in row] for row in self.read("s.csv")])
             self.call(f"{line} --sample stored.csv -o stored-table.csv")
             self.assertEqual(self.read("stored-table.csv"), self.read("waived.csv"))
-            self.assertIn(["decided", PETS[0]], [row[1:3] for row in self.read("waived.csv")])
+            self.assertLess(kept, {row[2] for row in self.read("waived.csv") if row[1] == "decided"})
             for name in "s.csv", "out.csv", "waived.csv", "stored-table.csv":
                 (self.folder / name).unlink()
 

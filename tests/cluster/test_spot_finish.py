@@ -234,6 +234,7 @@ class Finishing(Batch):
         self.write("truth.csv", [["id", "truth"], *enumerate(truth)])
         self.files = [self.write("m.csv", [["id", "prediction"], *enumerate(["usual"] * 3000)])]
         line = "--draw 1000 --seed 1 --hypotheses rare,usual --answers truth.csv --report r.html --name '<i>May'"
+        line += " --keep-doubted"
         before = self.report(line)["figures"]["table"]
         self.write("found.csv", [["id", "truth"], *((i, it) for i, it in enumerate(truth) if it == "rare")])
         after = self.report(f"{line} --reviewed found.csv")["figures"]

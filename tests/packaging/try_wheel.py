@@ -24,7 +24,7 @@ UP = "credimus testnet up group"
 # A user waits for the group's last line.
 WAIT = " >up.log 2>&1 &\nuntil grep -qs running up.log || ! kill -0 $!; do sleep 0.1; done; cat up.log"
 # The draw is random, and a few samples show that the models mostly miss one digit.
-MISSED = re.compile(r"^<stdin>:\d+: UserWarning: .*(is mostly missed|are withheld): .*\n", re.MULTILINE)
+MISSED = re.compile(r"^<stdin>:\d+: UserWarning: .*(is mostly missed|are withheld)[:,] .*\n", re.MULTILINE)
 
 
 def run(*words: str) -> subprocess.CompletedProcess[str]:

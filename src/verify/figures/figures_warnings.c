@@ -20,9 +20,10 @@ static void figures_name_classes(struct prose *prose, const struct figures *figu
 
 static void figures_warn_of_withholding(struct prose *prose, const struct figures *figures, uint32_t *count) {
     const struct withholding *withheld = figures->check->ret_withheld;
-    if (withheld == NULL || withheld->verdicts == 0) return;
+    if (withheld == NULL || withheld->verdicts == 0 || figures->undecided == 0) return;
     figures_begin_warning(prose, count);
-    prose_put(prose, "%u cases are undecided because their verdicts are withheld: ", withheld->verdicts);
+    prose_put(prose, "%u verdicts are withheld, which leaves their cases to a person. They said ",
+              withheld->verdicts);
     figures_name_classes(prose, figures, withheld->doubted);
     prose_put(prose, ". In the sample, ");
     if (withheld->missed != 0) {
