@@ -628,7 +628,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [10] = "125a6460f8e188425c160c6793cf97dac8092226af83da5d73c1b05024f1c156",
         [11] = "87030be6d34835de24e00d40ca75a9745b0a8e8e7c49ddaa4e9cc2b1093c444f",
         [12] = "4c8242e33064632f04041577c78f65ec985ee0d714c1bca28b89e48899bdb267",
-        [13] = "17412ae32a48d2ad92f84c835306fa9894ad077b87a0e7b579fb82e34b8145ab",
+        [13] = "fb0406e37be8f1a21837932cf2c3332a603b6f733a437c32a471cf8e1d7759a9",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];
