@@ -38,7 +38,7 @@ KINDS: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
     "decided": ({**THREAT, "subject": "old.example"}, {"llr": "3"}),
     "closed": ({**YES_OR_NO, "decide_at": 40000}, {"llr": "0.1"}),
     "standing": ({**THREAT, "subject": "standing.example", "standing": True}, {"llr": "3"}),
-    "default": ({"hypotheses": ["a", "b", "c"]}, {"loglik": [0, -9, -9]}),
+    "three": ({"hypotheses": ["a", "b", "c"], "mode": "pool"}, {"loglik": [0, -9, -9]}),
     "canary": ({**YES_OR_NO, "canary": "yes"}, {"llr": "3"}),
     "number": ({"mode": "number", "decimals": 1, "tolerance": "0.5", "unit": "m", "standing": True}, {"value": "3.1"}),
 }
