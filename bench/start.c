@@ -26,7 +26,7 @@ struct bench_start {
 };
 
 static void put_ask(struct bench_start *h, struct writer *body) {
-    struct item item = {.kind = ITEM_ASK};
+    struct item item = {.kind = ITEM_ASK, .ask.mode = MODE_POOL};
     char title[64];
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);

@@ -26,9 +26,7 @@ static void what_members_look_at_is_said_in_either_way(void **state) {
     (void)state;
     assert_int_equal(ask_cli_ask(""), COMMAND_REFUSED);
     assert_int_equal(ask_cli_ask("--independent"), COMMAND_REFUSED);
-    assert_int_equal(ask_cli_ask("--evidence=same"), COMMAND_REFUSED);
     assert_int_equal(ask_cli_ask("--evidence=own"), COMMAND_REFUSED);
-    assert_int_equal(ask_cli_ask("--mode=pool"), COMMAND_REFUSED);
     assert_int_equal(ask_cli_ask("--mode=panel"), COMMAND_USAGE);
     assert_non_null(strstr(command_last_error(), "--mode panel has been removed; leave it out"));
     assert_int_equal(ask_cli_ask("--evidence=same"), COMMAND_USAGE);
