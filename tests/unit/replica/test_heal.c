@@ -72,7 +72,7 @@ static void mend(void *context, const struct damage *damage, const struct slice 
     mended++;
 }
 
-static struct test_cluster *heal_test_make(struct replica_ports *ports, uint32_t rules_of_others) {
+static struct test_cluster *heal_test_make(struct replica_ports *ports) {
     struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct cluster_node *victim = &cluster->nodes[VICTIM];
     damages_count = 0;
@@ -86,7 +86,7 @@ static struct test_cluster *heal_test_make(struct replica_ports *ports, uint32_t
     ports->storage.mend = mend;
     victim->ports = ports;
     cluster_start(cluster, VICTIM, MEMORY_WHOLE);
-    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) replica_on_rules(victim->replica, m, rules_of_others);
+    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) replica_on_rules(victim->replica, m, RULES_NEWEST);
     return cluster;
 }
 
@@ -126,7 +126,7 @@ static void grow(struct test_cluster *cluster, struct question_id question, uint
 static void batches_blocks_and_leaves_damaged_then_the_others_bring_them(void **state) {
     (void)state;
     struct replica_ports ports;
-    struct test_cluster *cluster = heal_test_make(&ports, RULES_NEWEST);
+    struct test_cluster *cluster = heal_test_make(&ports);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     grow(cluster, question, 30);
     cluster_settle(cluster, 5000000);
@@ -141,21 +141,28 @@ static void batches_blocks_and_leaves_damaged_then_the_others_bring_them(void **
     cluster_free(cluster);
 }
 
+static bool heal_test_carries_no_request(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    (void)context;
+    (void)from;
+    (void)to;
+    return frame->type != FRAME_FETCH_LEAF;
+}
+
 /* Everybody works out the answers to a challenge from leaves of the log. */
 static void all_leaves_damaged_then_no_challenge_is_answered_with_them(void **state) {
     (void)state;
     struct replica_ports ports;
-    struct test_cluster *cluster = heal_test_make(&ports, RULES_FIRST);
+    struct test_cluster *cluster = heal_test_make(&ports);
+    cluster->carries = heal_test_carries_no_request;
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     grow(cluster, question, 20);
     cluster_settle(cluster, 5000000);
     for (uint64_t i = 0; i < DAMAGES_MAX; i++) damage_leaf(cluster, i);
-    /* Members that don't know the question are not asked: it waits before the challenge. */
+    /* While its requests are lost, it waits before the challenge. */
     grow(cluster, question, 60);
     cluster_run(cluster, 2000000);
     assert_int_equal(cluster_height(cluster, VICTIM) % 16, 15);
-    assert_int_equal(cluster->frames[FRAME_FETCH_LEAF], 0);
-    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) replica_on_rules(cluster->nodes[VICTIM].replica, m, RULES_NEWEST);
+    cluster->carries = NULL;
     grow(cluster, question, 60);
     cluster_settle(cluster, 5000000);
     assert_int_equal(mended, DAMAGES_MAX);
@@ -166,7 +173,7 @@ static void all_leaves_damaged_then_no_challenge_is_answered_with_them(void **st
 static void a_damaged_page_comes_from_the_snapshot_of_a_peer(void **state) {
     (void)state;
     struct replica_ports ports;
-    struct test_cluster *cluster = heal_test_make(&ports, RULES_NEWEST);
+    struct test_cluster *cluster = heal_test_make(&ports);
     const struct machine *machine = replica_machine(cluster->nodes[0].replica);
     struct record_snapshot snapshot = {.height = 0};
     struct slice page;
@@ -194,7 +201,7 @@ static void a_damaged_page_comes_from_the_snapshot_of_a_peer(void **state) {
 static void wrong_bytes_sent_then_not_taken(void **state) {
     (void)state;
     struct replica_ports ports;
-    struct test_cluster *cluster = heal_test_make(&ports, RULES_FIRST);
+    struct test_cluster *cluster = heal_test_make(&ports);
     struct slice leaf;
     grow(cluster, cluster_ask(cluster, 0, MODE_POOL, 1000), 5);
     cluster_settle(cluster, 5000000);
