@@ -12,7 +12,9 @@ static void fuzz_workbook_read(struct slice file) {
     struct csv_record row;
     char *text = NULL;
     size_t bytes = 0;
-    enum status status = workbook_read(file, NULL, file.bytes % 4 == 0, &text, &bytes, &blame);
+    enum status status =
+        workbook_read(file, NULL, (enum reading_release)(file.bytes % 4 == 0 ? RELEASE_0_8 : RELEASE_LATEST), &text,
+                      &bytes, &blame);
     require(status == STATUS_OK ? bytes > 0 : status == STATUS_NOT_FOUND || blame.text[0] != '\0');
     if (status != STATUS_OK) return;
     struct csv csv = csv_of(text, bytes);

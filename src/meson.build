@@ -13,7 +13,7 @@ wings = {
     'ledger', 'transport', 'http', 'abci', 'recovery', 'node']},
   'testing': {'sees': ['common', 'verify', 'core', 'host', 'member'], 'rooms': ['oracle', 'sim', 'lab']},
 }
-library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'conformal', 'verifier', 'arrays', 'figures', 'library']
+library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'text', 'conformal', 'verifier', 'arrays', 'figures', 'library']
 
 rooms = []
 foreach wing, plan : wings

@@ -24,6 +24,10 @@ extern "C" {
 int credimus_guess(const double *scores, size_t cases, uint32_t classes, int are_logarithms, int8_t *answers,
                    double *gaps, const char **fault);
 
+/* Finds the class in the heading of a column of scores, as the command does: "cat" in "prob_cat", "cat_softmax" or "cat". Returns its
+ * size, and writes where it starts. 0: the heading names no class, like "probability". */
+size_t credimus_heading_class(const char *heading, size_t size, size_t *start);
+
 struct credimus_guesses {
     const int8_t *answers;
     const double *gaps; /* or each label's confidence, from 0 up; NULL for bare labels */

@@ -13,6 +13,7 @@ from ._arrays import Rows, address, call, is_missing, numeric, pieces, zeros
 from ._connection import FilePath
 from ._labels import Names, check_same_cases, columns_of, hypotheses_of, index_of, labelled, listed, some, text_of
 from ._library import NO_ANSWER, library
+from ._reading import Headings
 from ._sample import save_html
 from ._tracked import REASONS, Reason, RecordCounts, explain_question
 
@@ -72,14 +73,6 @@ class Backtest(Rows[BacktestRow]):
 
     def _repr_html_(self) -> str:
         return self._html[self._html.find("<style>") :]
-
-
-class _Headings(Names):
-    """As in a file, a column may be called loglik_NAME."""
-
-    def find(self, label: object) -> int | None:
-        place = super().find(label)
-        return super().find(text_of(label).removeprefix("loglik_")) if place is None else place
 
 
 def _pack(table: object, names: Names, place: str) -> "array[int]":
@@ -150,7 +143,7 @@ def backtest(
     for term, value in terms.items():
         if not isinstance(value, Integral) or not 0 < value < 1 << 32:
             raise ValueError(f"{term}: expected a whole number above 0, not {value!r}")
-    names = _Headings(hypotheses_of(hypotheses).texts)
+    names = Headings(hypotheses_of(hypotheses).texts)
     if len(names.texts) > _library.TRACK_HYPOTHESES_MAX:
         raise ValueError(f"expected 2 to {_library.TRACK_HYPOTHESES_MAX} hypotheses, not {len(names.texts)}")
     given = labelled(list(logliks) if getattr(logliks, "ndim", 0) == 3 else logliks, "logliks")

@@ -6,7 +6,6 @@ So all that users pass is taken apart here, by one list of what is accepted. Wha
 import ctypes
 import re
 import sys
-import warnings
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, ValuesView
 from contextlib import suppress
 from enum import Enum, EnumMeta
@@ -22,7 +21,7 @@ class Labelled(NamedTuple):
     labels: list[Any] | None = None
     are_numbered: bool = False
     are_default: bool = False
-    are_fields: bool = False  # of NumPy's records, which go by position if their names don't fit
+    are_fields: bool = False  # of NumPy's records, whose names must fit
 
 
 def is_a(thing: object, module: str, name: str) -> bool:
@@ -150,10 +149,11 @@ class Names:
     def apply_to(self, row: Labelled) -> bool:
         """Whether the row is read by its labels. Mere numbering counts only where these names are those numbers."""
         fields = (row.labels or []) if row.are_fields else []
-        is_misplaced = any(it in self.texts and self.texts.index(it) != j for j, it in enumerate(fields))
-        if not is_misplaced and any(self.find(it) is None for it in fields):
-            warnings.warn(f"the fields {some(fields)} are taken for {some(self.texts)}, by position", stacklevel=1)
-            return False
+        if strangers := [it for it in fields if self.find(it) is None]:
+            raise ValueError(
+                f"a record has {some(strangers)}, but the {self.kind} are {some(self.texts)}; rename the fields, "
+                "or to go by position, use numpy.lib.recfunctions.structured_to_unstructured()"
+            )
         return row.labels is not None and not (row.are_numbered and None in map(self._find_exactly, row.labels))
 
     def arrange(self, thing: object, place: str) -> list[Any]:

@@ -1,41 +1,49 @@
 """A quiet day's numbers can look like labels or another scale. So a model's first cases settle how all are read."""
 
 import math
-import re
 import sys
-import warnings
 from array import array
 from collections.abc import Callable, Sequence
+from ctypes import byref, c_size_t
+from functools import lru_cache
 from numbers import Real
 from typing import Any, Literal, get_args
 
 from ._arrays import is_missing, number
 from ._guesses import SAMPLE_ROWS, SCALES, Guesses, Output
 from ._labels import Labelled, Names, hypotheses_of, labelled, listed, some, text_of
-from ._library import NO_ANSWER
+from ._library import NO_ANSWER, library
 
 Scale = Literal["probabilities", "percentages", "logarithms", "logits"]
 
-_MARKS = r"(?:log[ _]?)?(?:probabilit(?:y|ies)|probas?|probs?|p)|logits?|scores?|conf(?:idence)?|pred"
-_MARKED = re.compile(rf"\.?(?:{_MARKS})(?:[ _.:]|(?=[\d(]))\(?(.+?)\)?|(.+)[ _.](?:{_MARKS})", re.IGNORECASE)
 _AFFIRMED = {("0", "1"), ("0.0", "1.0"), ("-1", "1"), ("-1.0", "1.0"), ("false", "true"), ("no", "yes")}
 _RANGES = dict(zip(get_args(Scale), [(0, 1), (0, 100), (-math.inf, 0), (-math.inf, math.inf)], strict=True))
 _SHARES_SLACK = 0.021  # for base rates that were rounded
 
 
+@lru_cache(maxsize=1024)
+def class_in(heading: str) -> str:
+    """By the command's rule. Empty for a heading that names no class, such as probability."""
+    text, start = heading.encode(errors="surrogatepass"), c_size_t()
+    size = library.credimus_heading_class(text, len(text), byref(start))
+    return text[start.value : start.value + size].decode(errors="surrogatepass")
+
+
 def unmarked(label: object) -> str:
     """The class in a heading such as prob_fraud or p(fraud); any other as it is."""
-    found = _MARKED.fullmatch(text_of(label))
-    return (found[1] or found[2]) if found else text_of(label)
+    return class_in(text_of(label)) or text_of(label)
 
 
-class _Headings(Names):
+class Headings(Names):
     def find(self, label: object) -> int | None:
         """Also by a marked heading."""
         for spelling in label, unmarked(label), number(unmarked(label)) if unmarked(label) != label else label:
             if (place := super().find(spelling)) is not None:
                 return place
         return None
+
+
+_Headings = Headings  # the name in stored pickles
 
 
 class Reading:
@@ -73,21 +81,20 @@ class Reading:
         self._base_rates = None if base_rates is None else _shares(base_rates, names)
 
     def _settle_columns(self, output: Output, own: list[Any] | None, logarithms: bool | None) -> None:
-        self._columns = _columns(output.header, _Headings(self._names.texts), own)
+        self._columns = _columns(output.header, Headings(self._names.texts), own)
         self._has_two_orders = own is None and self._columns.texts != self._names.texts
         self._look = output.look_logarithmic(self._columns) if output.header else False
         if logarithms is None and self._look is None:
             raise ValueError("the scores are not plainly probabilities or logarithms; give logarithms=True or False")
         self._logarithms = bool(self._look if logarithms is None else logarithms)
-        if output.header and (intruders := output.intruders(self._columns)):
-            warnings.warn(
-                f"{some(intruders)} is taken for a class, but its numbers are unlike the other scores; "
-                "if it is no class, leave that column out",
-                stacklevel=4,
+        if output.header and own is None and (intruders := output.intruders(self._columns)):
+            raise ValueError(
+                f"the numbers of {some(intruders)} are unlike the other scores; leave that column out, "
+                "or if it is a class, name all with columns="
             )
 
     def _settle_lone(self, output: Output, own: list[Any] | None, scale: Scale | None) -> None:
-        texts, names = self._names.texts, _Headings(self._names.texts)
+        texts, names = self._names.texts, Headings(self._names.texts)
         if all(map(math.isnan, numbers := _lone_numbers(output))):
             raise ValueError("scores is one column without numbers; give labels as a list or a Series, not as a table")
         if len(texts) != 2:
@@ -100,7 +107,7 @@ class Reading:
         owner = texts.index(pair[1]) if owner is None else owner
         if scale is None and any(it < 0 or it > 1 for it in numbers):
             raise ValueError(f"scores has one column of no probabilities; give scale= as {some(get_args(Scale)[1:])}")
-        self._columns, self._lone_scale = _Headings([texts[1 - owner], texts[owner]]), scale or "probabilities"
+        self._columns, self._lone_scale = Headings([texts[1 - owner], texts[owner]]), scale or "probabilities"
         self._form, self._logarithms = "one number for two classes", scale == "logits"
 
     def _rates_all(self) -> bool:
@@ -152,12 +159,7 @@ def classes_of(header: Labelled | None, truths: Sequence[object], columns: objec
         return hypotheses_of(columns)
     labels = list(map(text_of, header.labels or header.entries))
     are_marked = all(unmarked(label) != label and label not in known for label in labels)
-    names = hypotheses_of(list(map(unmarked, labels)) if are_marked else labels)
-    places = Names(header.entries)
-    lacking = [it for it in set(truths) if names.find(it) is None]
-    are_places = len(lacking) == len(set(truths)) or all(places.find(it) is not None for it in set(truths))
-    are_strange = header.are_fields and lacking and are_places
-    return hypotheses_of(header.entries) if are_strange else names
+    return hypotheses_of(list(map(unmarked, labels)) if are_marked else labels)
 
 
 def _columns(header: Labelled | None, names: Names, own: list[Any] | None) -> Names:
@@ -168,7 +170,7 @@ def _columns(header: Labelled | None, names: Names, own: list[Any] | None) -> Na
     if header and len(header.entries) != len(places):
         wanted = f"{len(places)}, for {some(names.texts[j] for j in places)}"
         raise ValueError(f"scores has {len(header.entries)} columns; expected {wanted}. Name them with columns=")
-    return _Headings((names.texts[j] for j in places), "known columns")
+    return Headings((names.texts[j] for j in places), "known columns")
 
 
 def _has_one_number(output: Output) -> bool:

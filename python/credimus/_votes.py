@@ -29,7 +29,7 @@ from ._labels import (
     text_of,
 )
 from ._library import HYPOTHESES_MAX, MEMBERS_MAX, UNREADABLE
-from ._reading import Reading, Scale, classes_of, is_lone, unmarked
+from ._reading import Reading, Scale, class_in, classes_of, is_lone, unmarked
 
 _Dialect = tuple[bool | None, Scale | None, object]  # the last arguments of a `Reading`
 # Words that are no votes in a file, unless the classes are named (src/collector/reader/field/meaning.c).
@@ -41,7 +41,6 @@ _ABSTAINING = re.compile(
     re.IGNORECASE,
 )
 _NUMBERED = re.compile(r"(label|class)[ _]?\d+", re.IGNORECASE)
-_NAMELESS = re.compile(r"[01yp]|prob\w*|score|logit|pred\w*|label", re.IGNORECASE)
 
 
 def _by_member(models: Any, place: str) -> dict[str, Any]:
@@ -115,7 +114,7 @@ def _doubts_of_classes(labels: list[str], classes: list[str], lone: list[object]
     spelled = [re.sub(r"[ _]", "-", it.strip("*\"'`[]().! ").lower()) for it in classes[: HYPOTHESES_MAX + 1]]
     if alike := [it for it, spelling in zip(classes, spelled, strict=False) if spelled.count(spelling) > 1]:
         yield f"{some(alike)} are taken for different classes"
-    named = {it for it in lone if isinstance(it, str) and not _NAMELESS.fullmatch(unmarked(it))}
+    named = {it for it in lone if isinstance(it, str) and class_in(it).lower() not in ("", "0", "1", "y", "label")}
     if named and not classes:
         yield f"the classes are taken to be 0 and 1, although a score is called {some(sorted(named))}"
 
@@ -216,7 +215,9 @@ def _settle_numbered(outputs: Mapping[str, Output | Ballots], classes: Names) ->
             output.name = None
     elif len({classes.find(it.name) for it in coded}) > 1:
         names = some(dict.fromkeys(it.name for it in coded))
-        warnings.warn(f"the scores {names} count for those classes; if that numbers models, rename them", stacklevel=4)
+        raise ValueError(
+            f"the scores {names} may be numbered by class or by model; call each prob_CLASS, after its own class"
+        )
 
 
 def _unlike_a_file(output: Output, guesses: Guesses, has_sureness: bool) -> str | None:

@@ -61,16 +61,33 @@ def _shown(cell: Element, shared: list[str], is_uncomputed: bool) -> str:
 
 
 def _filled_rows(sheet: Element, shared: list[str], is_uncomputed: bool) -> list[dict[int, str]]:
-    rows = []
+    rows, number = {}, 0
     for row in sheet.iterfind("{*}sheetData/{*}row"):
-        cells, column = {}, 0
+        cells, column, number = {}, 0, int(row.get("r") or number + 1)
         for cell in row.iterfind("{*}c"):
-            letters = reversed(cell.get("r", "").rstrip("0123456789")[:3])
-            column = sum((ord(it) - ord("@")) * 26**i for i, it in enumerate(letters)) or column + 1
+            column = _place(cell.get("r", ""))[1] or column + 1
             if text := _shown(cell, shared, is_uncomputed):
                 cells[column] = text
-        rows.append(cells)
-    return list(filter(None, rows))
+        rows[number] = cells
+    for merged in sheet.iterfind("{*}mergeCells/{*}mergeCell"):
+        first, _, last = merged.get("ref", "").partition(":")
+        _merge(rows, _place(first), _place(last))
+    return list(filter(None, rows.values()))
+
+
+def _place(name: str) -> tuple[int, int]:
+    """The row and the column of a cell such as B7; 0 for what it leaves out."""
+    letters = name.rstrip("0123456789")
+    return int(name[len(letters) :] or 0), sum((ord(it) - ord("@")) * 26**i for i, it in enumerate(letters[2::-1]))
+
+
+def _merge(rows: dict[int, dict[int, str]], first: tuple[int, int], last: tuple[int, int]) -> None:
+    """As for the command, the corner stands for each of its filled rows, and what it covers counts for nothing."""
+    corner = rows.get(first[0], {}).get(first[1])
+    for number in filter(rows.__contains__, range(first[0], min(last[0], next(reversed(rows), 0)) + 1)):
+        rows[number] = {column: it for column, it in rows[number].items() if not first[1] <= column <= last[1]}
+        if corner and (rows[number] or number == first[0]):
+            rows[number][first[1]] = corner
 
 
 def _only_sheet(archive: ZipFile) -> list[dict[int, str]]:

@@ -45,6 +45,7 @@ foreach name, arguments : {
   'list_meaning': [],
   'list_out': [],
   'logs': [],
+  'strays': [],
   'outputs': [],
   'predictions': [],
   'promise': [],

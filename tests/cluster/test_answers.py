@@ -114,6 +114,12 @@ class Work(Files):
         self.assertIn(note, self.call(line).stderr)
         return self.outcomes(f"{line} --seed 1")
 
+    def test_label_studios_last_action_goes_before_the_order_of_reviews(self) -> None:
+        reviews = [{"accepted": True}, {"accepted": False}]
+        tasks = self.studio(lambda _, s: [annotation(self.truth[s], reviews=reviews, last_action="accepted")])
+        (self.folder / "truth").write_text(json.dumps(tasks))
+        self.assertEqual(self.checked(""), self.truth)
+
     def test_label_studios_three_exports_give_the_same_answers(self) -> None:
         def annotate(i: int, s: str) -> list[dict[str, Any]]:
             done = annotation(self.truth[s], ground_truth=i % 5 == 0)

@@ -139,7 +139,7 @@ class Checks(Files):
             self.write(name, [("", "prompt", "prediction", "ms"), *its])
         self.call("spot-check a b --dry-run --save-layout saved")
         for line in JURY, "spot-check a b c --draw 60", "spot-check a b c --draw 60 --layout saved":
-            self.refuses(line, r"c:\d+: .*another order than in a.*--column subject=prompt")
+            self.refuses(line, r"c:\d+: .*another order than in a.*give both a column of ids")
 
     def test_words_that_members_or_answers_tell_apart_are_not_merged(self) -> None:
         self.lay_out(["approved", "rejected", "changes requested"])
@@ -182,9 +182,17 @@ class Checks(Files):
         self.assertIn("--column ignore=final_label", self.call("combine a").stderr)
 
     def test_one_odd_cell_changes_no_class_in_silence(self) -> None:
-        for odd, warning in ("CAT", 'will say "CAT", although more labels say "cat"'), ("\uff43at", "class of its own"):
-            self.write("a", [("id", "prediction"), *self.truth.items(), ("x", odd)])
-            self.assertIn(warning, self.call(JURY).stderr)
+        self.write("a", [("id", "prediction"), *self.truth.items(), ("x", "\uff43at")])
+        self.assertIn("class of its own", self.call(JURY).stderr)
+        self.write("a", [("id", "prediction"), *self.truth.items(), ("x", "CAT")])
+        self.assertEqual(self.outcomes(JURY), self.truth | {"x": ""})
+
+    def test_a_sample_keeps_the_spelling_that_0_9_0_gave_a_class(self) -> None:
+        self.write("a", [("id", "prediction"), *((s, it.replace("cat", "CAT")) for s, it in self.truth.items())])
+        self.call("spot-check a b c --draw 60 --hypotheses CAT,dog,fox -o sample")
+        done = self.call("spot-check a b c --sample sample --answers truth")
+        self.assertIn("read as in 0.9.0", done.stderr)
+        self.assertIn("CAT", done.stdout)
 
     def test_a_file_without_ids_matches_itself_as_answers(self) -> None:
         rows = [(f"Read {s}.", it, it) for s, it in self.truth.items()]
@@ -207,7 +215,7 @@ class Checks(Files):
             ("text,vote\nx,0\ny,1", "--answers truth", 'such as "row 1"'),
         ):
             (self.folder / "a").write_text(text)
-            can_change_a_vote = advice in ("--only answer=accept", "--map 1=CLASS")
+            can_change_a_vote = advice in ("--only answer=accept", "--map 1=CLASS", "--column confidence=prediction")
             self.assertIn(advice, self.call(f"spot-check a {more} --dry-run", int(can_change_a_vote)).stderr)
 
     def test_a_flaw_does_not_pass_in_silence(self) -> None:
@@ -493,6 +501,16 @@ class Containers(Files):
             outcomes = self.outcomes("combine a --min-contributors 2")
             self.assertEqual(outcomes, {"2020-01-01": "cat", "2020-01-02": "dog"})
             self.assertNotIn("#", self.call("combine a").stdout)
+
+    def test_covered_cells_count_for_nothing_and_exponents_are_spelled_out(self) -> None:
+        rows = [("id", "label", "note"), ("a", b"><v>1E-3</v>", ""), ("b", 0.5, ""), ("c", "", ""), ("d", 0.5, "")]
+        rows += [("e", 0.5, ""), ("f", b"><v>2E-3</v>", "")]
+        merged = '</sheetData><mergeCells><mergeCell ref="B4:C5"/><mergeCell ref="B2:B3"/></mergeCells>'
+        for name in "ab":
+            (self.folder / name).write_bytes(packed(edited(parts_of(rows), "Sheet1", "</sheetData>", merged)))
+        outcomes = self.outcomes("combine a b --hypotheses 0.001,0.002,0.5")
+        expected = {"a": "0.001", "b": "0.001", "e": "0.5", "f": "0.002"}
+        self.assertEqual({subject: it for subject, it in outcomes.items() if it}, expected)
 
     def test_a_sample_comes_back_as_a_workbook(self) -> None:
         self.call("spot-check a b c --draw 60 -o sample")

@@ -28,9 +28,20 @@ def labels(p: pd.Series, *words: object) -> pd.Series:
 
 # A member's columns by its probability of the second class, the answers' classes, and whether both must read it alike.
 Columns = Callable[[Any], dict[str, Any]]
+
+
+def headed(form: str) -> Columns:
+    return lambda p: {form.format("dog"): p, form.format("cat"): 1 - p}
+
+
 TABLES: dict[str, tuple[Columns, tuple[object, object], bool]] = {
     "probabilities": (lambda p: {"cat": 1 - p, "dog": p}, PETS, True),
     "marked, in another order": (lambda p: {"prob_dog": p, "prob_cat": 1 - p}, PETS, True),
+    **{
+        form: (headed(form), PETS, True)
+        for form in ("softmax_{}", "{}_softmax", "predict_proba_{}", "pred_prob_{}", "prob-{}", "P(y={})")
+    },
+    "log-likelihoods": (lambda p: {"loglik_cat": np.log(1 - p), "loglik_dog": np.log(p)}, PETS, True),
     "percentages": (lambda p: {"cat": 100 - 100 * p, "dog": 100 * p}, PETS, True),
     "logarithms": (lambda p: {"cat": np.log(1 - p), "dog": np.log(p)}, PETS, True),
     "numbered classes": (lambda p: {"LABEL_0": 1 - p, "LABEL_1": p}, DIGITS, True),
@@ -101,11 +112,19 @@ class BothReaders(unittest.TestCase):
         cases = combine([Calibration(SHARES[0], TRUTH).ballots([0.1, 0.9])], 5, subjects=np.array([7, 12]))
         self.assertEqual((cases.ids, cases.subjects), ([7, 12], ["7", "12"]))
 
-    def test_records_whose_names_are_not_the_classes_go_by_position(self) -> None:
-        columns = [1 - SHARES[0], SHARES[0]]
-        with self.assertWarnsRegex(UserWarning, "by position"):
-            found = Calibration(np.rec.fromarrays(columns, names="p1,p2"), TRUTH)
-        self.assertEqual(found.right, Calibration(np.column_stack(columns), TRUTH).right)
+    def test_records_whose_names_are_not_the_classes_are_refused(self) -> None:
+        records = np.rec.fromarrays([1 - SHARES[0], SHARES[0]], names="p1,p2")
+        self.assertRaises(ValueError, Calibration, records, TRUTH)
+        self.assertRaisesRegex(ValueError, "structured_to_unstructured", Calibration, records, TRUTH, DIGITS)
+
+    def test_a_column_unlike_the_scores_is_refused_unless_it_is_named(self) -> None:
+        p, truth = SHARES[0], TRUTH.map(PETS.__getitem__)
+        frame = pd.DataFrame({"cat": np.log(1 - p), "dog": np.log(p), "n_tokens": p // 0.1 + 20})
+        self.assertRaisesRegex(ValueError, "'n_tokens' are unlike.*leave that column out", SpotCheck, [frame])
+        self.assertRaisesRegex(ValueError, "columns=", Calibration, frame, truth)
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")
+            self.assertEqual(Calibration(frame, truth, columns=list(frame)).hypotheses, tuple(frame))
 
 
 unittest.main(argv=["both readers"])

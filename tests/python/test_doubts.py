@@ -15,6 +15,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 import pyarrow.parquet
+from numpy.lib.recfunctions import structured_to_unstructured
 
 from credimus import Calibration, SpotCheck, combine, decide
 
@@ -153,13 +154,14 @@ class OneJudgement(unittest.TestCase):
         self.assertEqual(SpotCheck([table, records]).draw(9, seed=1), SpotCheck([frame] * 2).draw(9, seed=1))
         self.assertEqual(decide(np.rec.fromrecords([(9, 0)], names="dog,cat"), PETS[:2]).outcome, "dog")
 
-    def test_records_that_name_no_class_go_by_position_with_a_warning(self) -> None:
+    def test_records_that_name_no_class_are_refused(self) -> None:
         (frame, *_), truth = tables_of(Input(set()))
         wanted = Calibration(frame[:300], truth).ballots(frame).odds
         records = np.rec.fromarrays(frame.to_numpy().T, names="x,y,z")
-        for answers, classes in (truth, PETS), (list(map(PETS.index, truth)), None):
-            with self.assertWarnsRegex(UserWarning, "by position"):
-                self.assertEqual(Calibration(records[:300], answers, classes).ballots(records).odds, wanted)
+        self.assertRaisesRegex(ValueError, "structured_to_unstructured", Calibration, records[:300], truth, PETS)
+        self.assertRaises(ValueError, Calibration, records[:300], list(map(PETS.index, truth)))
+        plain = structured_to_unstructured(records)
+        self.assertEqual(Calibration(plain[:300], truth, PETS).ballots(plain).odds, wanted)
         records.dtype.names = "dog", "y", "z"
         self.assertRaisesRegex(ValueError, "has 'y', 'z'", Calibration, records[:300], truth, PETS)
 

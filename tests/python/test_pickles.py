@@ -21,7 +21,7 @@ from msgspec.structs import astuple
 
 import credimus
 import skips
-from workbooks import packed, parts_of, uncomputed, workbook
+from workbooks import edited, packed, parts_of, uncomputed, workbook
 
 ROOT = Path(__file__).resolve().parents[2]
 RELEASES = {"0.7.0": "3a2062c6", "0.8.0": "808fe9b6"}
@@ -101,8 +101,9 @@ class Stored(unittest.TestCase):
     def test_numbered_models_are_not_taken_for_classes(self) -> None:
         models = [pd.Series(it, name=f"label_{i}") for i, it in enumerate(TODAY["ones"])]
         self.assertEqual(credimus.SpotCheck(models, [0, 1]).draw(200, seed=1), TODAY["sample"])
-        with self.assertWarnsRegex(UserWarning, "count for those classes"):
-            credimus.SpotCheck(models[:2], [0, 1])
+        self.assertRaisesRegex(ValueError, "call each prob_CLASS", credimus.SpotCheck, models[:2], [0, 1])
+        named = credimus.SpotCheck([it.rename("prob_1") for it in models], [0, 1])
+        self.assertEqual(named.draw(200, seed=1), TODAY["sample"])
 
     def test_pickled_figures_lose_only_their_misleading_fields(self) -> None:
         def pickled(name: str, *fields: object) -> object:
@@ -121,6 +122,11 @@ class Stored(unittest.TestCase):
         self.assertFalse(path.exists())
         rows = [["subject", "truth", "draw"], *([i, truth[i], sample.draw] for i in sample.cases)]
         path.write_bytes(workbook(rows))
+        self.assertEqual(list(check.decide(path, one_in=20)), list(TODAY["table"]))
+        last = max(r for r, row in enumerate(rows[2:], 3) if row[1] == rows[r - 2][1])
+        covered = [[row[0], 1 - row[1], row[2]] if r == last else row for r, row in enumerate(rows, 1)]
+        merged = f'</sheetData><mergeCells><mergeCell ref="B{last - 1}:B{last}"/></mergeCells>'
+        path.write_bytes(packed(edited(parts_of(covered), "Sheet1", "</sheetData>", merged)))
         self.assertEqual(list(check.decide(path, one_in=20)), list(TODAY["table"]))
         self.assertRaises(FileExistsError, sample.save, shutil.copy(path, path.with_suffix(".csv")))
         for data, cause in (

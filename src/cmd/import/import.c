@@ -22,6 +22,7 @@
 #include "import/pipe.h"
 #include "import/questions/station.h"
 #include "import/secrets.h"
+#include "import/submit/spellings.h"
 #include "import/submit/votes.h"
 #include "reader/evidence/upload.h"
 #include "reader/exchange.h"
@@ -252,6 +253,7 @@ static int import_prepare_reading(struct import *import, const char *question, s
     *ret_reading = (struct upload_reading){.question = question,
                                            .topic = import->topic,
                                            .subject = option_text(invocation, OPTION_SUBJECT, NULL),
+                                           .may_name_subject = !own_model_is_wanted(import->topic),
                                            .is_fresh = strcmp(invocation->arguments[1], "-") == 0 &&
                                                        scan_before(text, "\n").bytes == text.bytes,
                                            .certain = option_text(invocation, OPTION_CERTAIN, UPLOAD_CERTAIN_DEFAULT),
@@ -546,7 +548,11 @@ static int import_show_layouts(struct import *import) {
 }
 
 static int import_send_file(struct import *import, const char *format, struct upload_reading *reading) {
+    reading->spellings = json_object();
     int code = read_lines(import, format, reading);
+    if (code == COMMAND_DONE) spellings_compare(&import->run.importer, import->topic, reading->spellings);
+    json_decref(reading->spellings);
+    reading->spellings = NULL;
     if (code == COMMAND_DONE) code = import_show_layouts(import);
     if (code == COMMAND_DONE && import->is_dry) code = judge_lines(import);
     if (code == COMMAND_DONE && import->model != NULL) code = import_judge_model(import);

@@ -178,6 +178,7 @@ static json_t *combined_hypotheses_of(const struct topic_terms *terms) {
 static int combined_run_votes(struct combined_rounds *rounds, struct input *first) {
     struct engine_run *run = rounds->run;
     struct ballots ballots = {.subject = option_text(run->invocation, COMBINE_SUBJECT, NULL),
+                              .may_name_subject = true,
                               .names_files = run->invocation->arguments_count > 1};
     if (rounds->has_own_terms) ballots.hypotheses = combined_hypotheses_of(&rounds->terms);
     int code = combined_read_terms(rounds);

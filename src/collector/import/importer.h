@@ -42,8 +42,8 @@ struct importer {
     const char *sheet;
     json_t *sheets;
     bool has_read_workbook; /* of votes or answers */
-    bool
-        keeps_stored_cells; /* an earlier release's sample has its subjects as that has spelled the cells of workbooks */
+    /* An earlier release's sample has its subjects as that release has spelled the cells of workbooks. */
+    enum reading_release stored_cells;
     uint64_t choices_met; /* a bit for each of the guide's choices of rows whose column some file has had */
     struct import_error error;
 };

@@ -72,11 +72,11 @@ static enum status input_read_workbook(const struct importer *importer, struct i
     json_t *sheets = layouts_find_sheets(importer->layouts, input->name, input->holds_answers);
     enum status status = STATUS_MISSING;
     const char *found = NULL;
-    const bool is_as_stored = importer->guide.release != RELEASE_LATEST;
+    const enum reading_release release = importer->guide.release;
     for (size_t i = 0; i < json_array_size(sheets) && (status == STATUS_OK || status == STATUS_MISSING); i++) {
         const char *name = json_string_value(json_array_get(sheets, i));
         char *text;
-        status = workbook_read(file, name, is_as_stored, &text, &input->bytes, ret_blame);
+        status = workbook_read(file, name, release, &text, &input->bytes, ret_blame);
         if (status != STATUS_OK) continue;
         free(*ret_text);
         *ret_text = text;
@@ -91,13 +91,13 @@ static enum status input_read_workbook(const struct importer *importer, struct i
     if (status == STATUS_MISSING && found != NULL) status = STATUS_OK;
     if (status == STATUS_MISSING) {
         found = importer->sheet;
-        status = workbook_read(file, found, is_as_stored, ret_text, &input->bytes, ret_blame);
+        status = workbook_read(file, found, release, ret_text, &input->bytes, ret_blame);
     }
     /* Only after today's reading, which refuses formulas that were never computed. */
-    if (status == STATUS_OK && importer->keeps_stored_cells && !is_as_stored) {
+    if (status == STATUS_OK && importer->stored_cells != RELEASE_LATEST && release == RELEASE_LATEST) {
         free(*ret_text);
         *ret_text = NULL;
-        status = workbook_read(file, found, true, ret_text, &input->bytes, ret_blame);
+        status = workbook_read(file, found, importer->stored_cells, ret_text, &input->bytes, ret_blame);
     }
     if (status == STATUS_TOO_MANY && importer->sheets != NULL) {
         sheets = workbook_list_sheets(file);

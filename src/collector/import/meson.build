@@ -8,7 +8,7 @@ import_lib = static_library('import',
   'questions/logbook.c', 'questions/answering.c', 'questions/station.c', 'questions/track_files.c',
   'store/list_copies.c', 'store/mirror.c', 'store/past.c', 'store/past_firsts.c', 'store/served.c',
   'submit/deliver.c', 'submit/destination.c', 'submit/dossiers.c', 'submit/dossiers_topic.c', 'submit/held.c',
-  'submit/own_page.c', 'submit/source.c', 'submit/telling.c', 'submit/votes.c',
+  'submit/own_page.c', 'submit/source.c', 'submit/spellings.c', 'submit/telling.c', 'submit/votes.c',
   'weigh/account.c', 'weigh/ballots.c', 'weigh/claims.c', 'weigh/merge.c', 'weigh/model.c', 'weigh/offline.c',
   'weigh/readings.c', 'weigh/tally.c',
   include_directories: wing_includes, dependencies: import_deps, c_args: version_argument, override_options: seldom_run)

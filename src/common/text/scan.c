@@ -1,7 +1,14 @@
 /* Scanning (text/scan.h). */
 #include "text/scan.h"
 
-#include <strings.h>
+static uint8_t scan_lower(uint8_t byte) { return byte >= 'A' && byte <= 'Z' ? byte | 0x20 : byte; }
+
+/* Unlike strncasecmp, it is the same in every locale that a host of libcredimus may set. */
+static bool scan_is_alike(const uint8_t *text, const char *word, size_t bytes) {
+    for (size_t i = 0; i < bytes; i++)
+        if (scan_lower(text[i]) != scan_lower((uint8_t)word[i])) return false;
+    return true;
+}
 
 static bool scan_is_among(uint8_t byte, const char *characters) {
     while (*characters != '\0' && (uint8_t)*characters != byte) characters++;
@@ -61,23 +68,23 @@ struct slice scan_line(struct slice *rest) {
 
 bool scan_prefix(struct slice *text, const char *prefix) {
     size_t bytes = strlen(prefix);
-    if (text->bytes < bytes || strncasecmp((const char *)text->data, prefix, bytes) != 0) return false;
+    if (text->bytes < bytes || !scan_is_alike(text->data, prefix, bytes)) return false;
     *text = scan_from(*text, bytes);
     return true;
 }
 
 bool scan_suffix(struct slice *text, const char *suffix) {
     size_t bytes = strlen(suffix);
-    if (text->bytes < bytes || strncasecmp((const char *)text->data + text->bytes - bytes, suffix, bytes) != 0)
-        return false;
+    if (text->bytes < bytes || !scan_is_alike(text->data + text->bytes - bytes, suffix, bytes)) return false;
     text->bytes -= bytes;
     return true;
 }
 
 int scan_rank(struct slice text, const char *words) {
     for (int rank = 0; *words != '\0'; rank++) {
-        size_t bytes = (size_t)(strchrnul(words, ' ') - words);
-        if (bytes == text.bytes && strncasecmp((const char *)text.data, words, bytes) == 0) return rank;
+        size_t bytes = 0;
+        while (words[bytes] != ' ' && words[bytes] != '\0') bytes++;
+        if (bytes == text.bytes && scan_is_alike(text.data, words, bytes)) return rank;
         words += bytes + (words[bytes] == ' ');
     }
     return -1;

@@ -1,7 +1,7 @@
 /* Words (text/words.h). */
 #include "text/words.h"
 
-#include <pthread.h>
+#include <stdatomic.h>
 
 #include "base/check.h"
 #include "text/scan.h"
@@ -53,6 +53,7 @@ enum { WORDS_LISTS_MAX = 512, WORDS_PHRASES_MAX = 127, WORDS_INITIALS = 64 };
 /* Phrases are numbered from 1, and 0 is none. */
 struct words_index {
     const char *_Atomic phrases; /* set last, so that other threads can read the rest without a lock */
+    atomic_bool is_taken;        /* by one thread; another goes on to the next index meanwhile */
     uint8_t first[WORDS_INITIALS];
     uint8_t next[WORDS_PHRASES_MAX + 1];
     uint16_t at[WORDS_PHRASES_MAX + 1];
@@ -75,16 +76,11 @@ static void words_sort(const char *phrases, struct words_index *index) {
 
 static const struct words_index *words_index_of(const char *phrases) {
     static struct words_index indexes[WORDS_LISTS_MAX];
-    static pthread_mutex_t sorting = PTHREAD_MUTEX_INITIALIZER;
     const size_t home = (size_t)((uintptr_t)phrases * UINT64_C(0x9e3779b97f4a7c15) >> 32);
     for (size_t tries = 0;; tries++) {
         struct words_index *index = &indexes[(home + tries) % WORDS_LISTS_MAX];
         CHECK(phrases != NULL && tries < WORDS_LISTS_MAX);
-        if (index->phrases == NULL) {
-            MUST(pthread_mutex_lock(&sorting));
-            if (index->phrases == NULL) words_sort(phrases, index);
-            MUST(pthread_mutex_unlock(&sorting));
-        }
+        if (index->phrases == NULL && !atomic_exchange(&index->is_taken, true)) words_sort(phrases, index);
         if (index->phrases == phrases) return index;
     }
 }

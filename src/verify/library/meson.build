@@ -12,7 +12,7 @@ libcredimus_recipe = {
   'objects': [library_lib.extract_all_objects(recursive: false), arrays_lib.extract_all_objects(recursive: false),
     figures_lib.extract_all_objects(recursive: false)],
   'sources': files('check.c'),
-  'dependencies': [verifier_dep, conformal_dep],
+  'dependencies': [verifier_dep, conformal_dep, wording_dep],
   'link_args': ['-Wl,--version-script=' + library_map, '-Wl,--exclude-libs,ALL'],
   'link_depends': library_map,
 }
@@ -28,7 +28,7 @@ libcredimus_whole = static_library('credimus_whole', library_sources, arrays_sou
   include_directories: wing_includes,
   dependencies: [verifier_dep, belief_dep])
 libcredimus_static = custom_target('libcredimus.a',
-  input: [libcredimus_whole, verifier_lib, conformal_lib, belief_lib, wire_lib, quorum_lib, codec_lib, crypto_lib, base_lib],
+  input: [libcredimus_whole, verifier_lib, conformal_lib, wording_lib, belief_lib, wire_lib, quorum_lib, codec_lib, crypto_lib, base_lib],
   output: 'libcredimus.a',
   command: [find_program('../../../scripts/archive-library'), '@OUTPUT@', '@INPUT@'],
   env: {'CC': ' '.join(compiler.cmd_array())},

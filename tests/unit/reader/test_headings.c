@@ -13,8 +13,8 @@
 
 #include "../seed.h"
 #include "import/jury/predictions.h"
-#include "reader/guess/heading.h"
 #include "text/dictionary.h"
+#include "text/heading.h"
 #include "text/scan.h"
 #include "text/words.h"
 

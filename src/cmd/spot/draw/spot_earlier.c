@@ -44,8 +44,8 @@ static bool spot_try_release(struct spot_sample *sample, struct spot_votes *vote
 }
 
 /* From here on, the sample and the answers name their cases as the members' workbooks now do. */
-static enum status spot_keep_stored_cells(struct spot_sample *sample) {
-    sample->session->run.importer.keeps_stored_cells = true;
+static enum status spot_keep_stored_cells(struct spot_sample *sample, enum reading_release release) {
+    sample->session->run.importer.stored_cells = release;
     const char *place = sample->session->run.invocation->values[SPOT_SAMPLE];
     if (!sample->input.is_workbook || place == NULL || !spot_is_plain_file(place)) return STATUS_OK;
     free(sample->sheet.rows);
@@ -64,7 +64,8 @@ static enum status spot_add_way_back(struct importer *importer, enum status stat
 }
 
 enum status spot_draw_as_drawn(struct spot_sample *sample, struct spot_votes *votes, struct input *ret_certificate) {
-    static const char *const names[RELEASES_COUNT] = {[RELEASE_0_8] = "0.8.0", [RELEASE_0_7] = "0.7.0"};
+    static const char *const names[RELEASES_COUNT] = {
+        [RELEASE_0_9] = "0.9.0", [RELEASE_0_8] = "0.8.0", [RELEASE_0_7] = "0.7.0"};
     struct importer *importer = &sample->session->run.importer;
     enum status status = spot_draw_from_files(sample, votes, ret_certificate);
     if (status == STATUS_OK || sample->stamp[0] != '\0' || sample->sheet.count == 0 ||
@@ -72,7 +73,7 @@ enum status spot_draw_as_drawn(struct spot_sample *sample, struct spot_votes *vo
         return status;
     if (!spot_can_read_again(sample))
         return spot_add_way_back(importer, status, "give plain files, so that its reading can be tried");
-    enum reading_release release = RELEASE_0_8;
+    enum reading_release release = RELEASE_0_9;
     while (release < RELEASES_COUNT && !spot_try_release(sample, votes, release)) release++;
     spot_forget_votes(sample, votes);
     if (release == RELEASES_COUNT)
@@ -82,7 +83,7 @@ enum status spot_draw_as_drawn(struct spot_sample *sample, struct spot_votes *vo
                    : status;
     importer_note(importer, "%s fits these files only as %s has read them, so they are read again",
                   sample->input.name, names[release]);
-    if (importer->has_read_workbook) TRY(spot_keep_stored_cells(sample));
+    if (importer->has_read_workbook) TRY(spot_keep_stored_cells(sample, release));
     importer->guide.release = release;
     status = spot_draw_from_files(sample, votes, ret_certificate);
     importer->guide.release = RELEASE_LATEST;

@@ -7,11 +7,11 @@
 #include "codec/utf8.h"
 #include "conformal/lottery.h"
 #include "reader/evidence/vote.h"
-#include "reader/guess/heading.h"
 #include "reader/layout/layouts.h"
 #include "reader/table/records.h"
 #include "reader/table/sheet.h"
 #include "text/array.h"
+#include "text/heading.h"
 #include "text/scan.h"
 #include "text/words.h"
 

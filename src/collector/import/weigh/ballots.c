@@ -136,6 +136,7 @@ enum status ballots_read(struct importer *importer, struct input *inputs, size_t
         work.earlier_judges = work.judges.count;
         struct upload_reading reading = {.topic = topic,
                                          .subject = ballots->subject,
+                                         .may_name_subject = ballots->may_name_subject,
                                          .predict = ballots_take,
                                          .context = &work,
                                          .is_measured = has_answers,

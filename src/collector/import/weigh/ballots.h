@@ -20,10 +20,11 @@ struct ballot {
 
 /* All zeros is empty. Names are in arrays of texts, in the order in which they first came. */
 struct ballots {
-    json_t *hypotheses;  /* may be set; the files give them otherwise */
-    const char *subject; /* may be set: for files that name none */
-    bool names_files;    /* may be set: a file's name goes before its judges' */
-    bool takes_truth;    /* may be set: the known answers will be used */
+    json_t *hypotheses;    /* may be set; the files give them otherwise */
+    const char *subject;   /* may be set: for files that name none */
+    bool may_name_subject; /* the command has --subject */
+    bool names_files;      /* may be set: a file's name goes before its judges' */
+    bool takes_truth;      /* may be set: the known answers will be used */
     json_t *judges;
     json_t *subjects;
     uint32_t *truths; /* by subject: a hypothesis, or PLAIN_NO_VOTE */

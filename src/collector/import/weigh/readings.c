@@ -77,7 +77,9 @@ enum status readings_add(struct importer *importer, struct input *input, struct 
         readings->sensors = json_array();
         readings->subjects = json_array();
         readings->units = json_array();
+        readings->spellings = json_object();
     }
+    work.reading.spellings = readings->spellings;
     enum status status = input_plain_rows(importer, input, &work.reading);
     json_decref(topic);
     return status;
@@ -139,6 +141,7 @@ void readings_free(struct readings *readings) {
     json_decref(readings->sensors);
     json_decref(readings->subjects);
     json_decref(readings->units);
+    json_decref(readings->spellings);
     json_decref(readings->places);
     free(readings->list);
     *readings = (struct readings){0};

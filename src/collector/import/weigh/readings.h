@@ -28,7 +28,8 @@ struct readings {
     json_t *units; /* by subject; null if no file says */
     struct sensor_reading *list;
     size_t count;
-    json_t *places; /* private */
+    json_t *places;    /* private */
+    json_t *spellings; /* of the subjects, which all files must share */
 };
 
 /* Adds a loaded file, which is modified, and says in notes how it was read. No two files share a sensor. Always call

@@ -169,6 +169,7 @@ static enum status evidence_settle(struct evidence_file *file, struct blame *ret
         /* What comes through a pipe is from now, whatever other times it mentions. */
         if (reading->topic != NULL && reading->memory == NULL && !reading->is_fresh) survey_find_time(row);
         TRY(is_pinned ? layout_take_pinned(row, reading, ret_blame) : evidence_propose(file, named, ret_blame));
+        row_find_strays(row);
         if (reading->wants_answers) row->work = exports_find_work(row->record);
         if (row->record->form == NULL || row->record->count > file->count) layouts_note_layout(row, reading);
         if (file->refusal == STATUS_OK)
@@ -436,13 +437,16 @@ static enum status evidence_take_rows(struct evidence_file *file, struct sheet *
     }
     if (file->upload != NULL) TRY(evidence_take_zone(file, ret_blame));
     file->reading->first_line = sheet->csv.line;
+    bool may_have_units =
+        file->terms.kind == EVIDENCE_READINGS && file->reading->memory == NULL && record->form == NULL;
     if (file->upload != NULL && file->refusal == STATUS_OK)
         file->short_path = short_path_open(&file->row, file->reading, sheet);
-    for (struct sheet_row row;;) {
+    for (struct sheet_row row;; may_have_units = false) {
         enum status status = sheet_next(sheet, &row, ret_blame);
         if (status != STATUS_OK) return status == STATUS_NOT_FOUND ? STATUS_OK : status;
         record->line = row.line;
         TRY(evidence_take_values(file, sheet, ret_blame));
+        if (may_have_units && !file->row.has[COLUMN_UNIT] && logger_take_units(record)) continue;
         TRY(evidence_take_row(file, record, ret_blame));
         if (file->short_path != NULL && file->refusal == STATUS_OK) short_path_run(file->short_path);
         if (file->is_skimmed && file->survey.rows >= SURVEY_ROWS) survey_skim(&file->survey, sheet);
@@ -478,6 +482,20 @@ static enum status evidence_read_lines(struct evidence_file *file, char *text, s
     return evidence_take_rows(file, &sheet, ret_blame);
 }
 
+/* Columns that are lined up with blanks look like one. */
+static enum status evidence_advise_separator(struct slice text, enum status status, struct blame *ret_blame) {
+    struct slice line = slice_of_text("");
+    for (int i = 0; i < 2 * SURVEY_TELLING_ROWS && text.bytes > 0; i++) {
+        const struct slice next = scan_line(&text);
+        if (next.bytes > 0) line = next;
+    }
+    if (scan_before(line, ",;\t|").bytes < line.bytes) return status;
+    (void)scan_word(&line);
+    if (scan_before(line, SCAN_DIGITS).bytes < line.bytes)
+        advice_add(ret_blame, "; blanks don't separate columns, so save the table with commas or tabs");
+    return status;
+}
+
 static enum status evidence_read_text(struct evidence_file *file, char *text, size_t bytes, struct blame *ret_blame) {
     struct sheet sheet = {0};
     struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame, NULL};
@@ -496,14 +514,17 @@ static enum status evidence_read_text(struct evidence_file *file, char *text, si
     if (file->reading->lacks_header)
         return blame_line(ret_blame, 1, STATUS_BAD_FORMAT, "this is neither JSON, nor a number, nor line protocol");
     file->is_table = true;
-    TRY(evidence_open_table(file, text, bytes, &sheet, ret_blame));
+    status = evidence_open_table(file, text, bytes, &sheet, ret_blame);
+    if (status != STATUS_OK) return evidence_advise_separator(slice_of(text, bytes), status, ret_blame);
     file->row.start = (struct sheet_start){sheet.line, sheet.csv.separator, sheet.header.count > 0};
     logger_take_columns(slice_of(text, bytes), &sheet, &file->record);
     evidence_find_marking(file->reading, slice_of(text, (size_t)(sheet.csv.at - text)), sheet.csv.at);
     status = evidence_take_rows(file, &sheet, ret_blame);
     file->reading->notes.titles = file->record.form == NULL ? sheet.titles : 0;
     file->reading->notes.totals = sheet.totals;
-    return status;
+    return status != STATUS_OK && sheet.width == 1 && file->row.number <= 1
+               ? evidence_advise_separator(slice_of(text, bytes), status, ret_blame)
+               : status;
 }
 
 /* The file. */
@@ -518,6 +539,8 @@ static struct evidence_file *evidence_file_open(struct upload_reading *reading) 
     file->row.terms = file->terms;
     file->row.memory = &file->memory;
     file->memory.agreed = json_object();
+    file->memory.subjects = json_object();
+    file->memory.spellings = reading->spellings != NULL ? json_incref(reading->spellings) : json_object();
     reading->hypotheses = file->terms.hypotheses;
     return file;
 }
@@ -528,6 +551,8 @@ static void evidence_file_close(struct evidence_file *file) {
     free(file->lines);
     survey_free(&file->survey);
     json_decref(file->memory.agreed);
+    json_decref(file->memory.subjects);
+    json_decref(file->memory.spellings);
     dictionary_free(&file->memory.votes);
     label_list_free(&file->memory.labels);
     proposal_free_rivals(file->memory.rivals);
@@ -697,6 +722,10 @@ static enum status evidence_read(char *table, struct slice text, struct upload_r
     file->lack.text[0] = '\0';
     /* A pipe may bring votes for ever. The member still refuses a second one. */
     if (json_object_size(file->memory.agreed) > EVIDENCE_AGREED_MAX) MUST(json_object_clear(file->memory.agreed));
+    if (json_object_size(file->memory.subjects) > EVIDENCE_AGREED_MAX) {
+        MUST(json_object_clear(file->memory.subjects));
+        MUST(json_object_clear(file->memory.spellings));
+    }
     if (file->memory.votes.count > EVIDENCE_AGREED_MAX) dictionary_free(&file->memory.votes);
     enum status status = table != NULL ? evidence_read_text(file, table, text.bytes, ret_blame)
                                        : evidence_read_json(file, text, ret_blame);
@@ -801,6 +830,7 @@ static json_t *evidence_guess_classes(const struct slice *texts, size_t count, c
     struct classes classes = {.headed = json_array(),
                               .labelled = json_array(),
                               .numbered = json_array(),
+                              .spellings = guide_release(guide) == RELEASE_LATEST ? json_object() : NULL,
                               .keeps_digits = guide != NULL && guide->keeps_digits};
     for (size_t i = 0; i < count; i++)
         if (texts[i].bytes > 0) (void)evidence_guess_as(texts[i], guide, EVIDENCE_VOTES, is_sure, &classes);

@@ -65,7 +65,9 @@ struct vote_layout {
 /* What a row must agree on with those before it. */
 struct row_memory {
     json_t *agreed;
-    struct dictionary votes;
+    json_t *subjects;         /* of readings, as keys */
+    json_t *spellings;        /* the first spelling of each, by its folded name */
+    struct dictionary votes;  /* or readings */
     unsigned ruled_out;       /* senses of the number beside a label */
     struct label_list labels; /* reader/layout/label_list.h */
     struct rivals *rivals;    /* of the truth (reader/guess/proposal.h); may be NULL */
@@ -76,6 +78,15 @@ struct work_columns {
     uint32_t status, rejection, annotation, cancellation, reviews;
 };
 
+/* Columns that no role reads, but whose values say when a reading was taken or what it is; LAYOUT_NONE where there is none. */
+struct stray_columns {
+    uint32_t clock, zone;
+    uint32_t quantity; /* a few words that come again and again */
+    bool has_units;
+    bool is_unit[CSV_FIELDS_MAX];
+    struct slice headed_units[CSV_FIELDS_MAX]; /* in a value's heading, outside of brackets */
+};
+
 struct evidence_row {
     struct evidence_terms terms;
     struct row_memory *memory;
@@ -84,6 +95,7 @@ struct evidence_row {
     struct sheet_start start; /* of a table; else all zeros */
     struct slice anchor;      /* of JSON (reader/table/records.h) */
     struct work_columns work;
+    struct stray_columns strays;
     struct base_rates rates;
     const struct named_row *record;
     uint64_t number;            /* among the file's, from 1 */
@@ -140,6 +152,9 @@ static inline bool row_has_amount(const struct evidence_row *row) {
 /* Says that the readings are in these units and not in the wanted one. Returns STATUS_BAD_VALUE. */
 enum status row_refuse_units(const struct upload_reading *reading, const char *units, struct slice wanted,
                              uint64_t line, struct blame *ret_blame);
+
+/* row_strays.c: fills `strays`, once all columns have their roles. */
+void row_find_strays(struct evidence_row *row);
 
 /* row_label.c: adds the row's labels to those that a saved layout will list. */
 void row_list_labels(const struct evidence_row *row, struct upload_reading *reading);

@@ -268,13 +268,15 @@ static void studio_narrow_controls(json_t *controls, const struct guide *guide) 
     json_decref(kept);
 }
 
-/* Of several reviews, the last decides. */
+/* Reviews have no documented order, so the last decides only if the last action was no review. */
 static enum work_state studio_state(struct judged_file *judged, const json_t *annotation) {
     const json_t *reviews = json_object_get(annotation, "reviews");
     if (annotation == NULL) return WORK_OPEN;
     if (json_is_true(json_object_get(annotation, "was_cancelled"))) return WORK_SKIPPED;
+    const struct slice action = slice_of_text(judged_text(judged, json_object_get(annotation, "last_action")));
+    if (scan_is(action, "accepted fixed_and_accepted")) return WORK_DONE;
     return json_is_false(json_object_get(json_array_get(reviews, json_array_size(reviews) - 1), "accepted")) ||
-                   strcmp(judged_text(judged, json_object_get(annotation, "last_action")), "rejected") == 0
+                   scan_is(action, "rejected")
                ? WORK_REJECTED
                : WORK_DONE;
 }

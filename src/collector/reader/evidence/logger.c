@@ -7,6 +7,7 @@
  */
 #include "reader/evidence/logs.h"
 
+#include "reader/field/meaning.h"
 #include "reader/field/unit.h"
 #include "text/scan.h"
 #include "text/words.h"
@@ -83,6 +84,24 @@ void logger_take_columns(struct slice text, struct sheet *sheet, struct named_ro
     else if (record->count > 2 && sheet->header.count > 2 && scan_is(sheet_trim(sheet->header.fields[0]), "#") &&
              words_are(record->names[1], LOGGER_TIMES))
         logger_take_hobo(record);
+}
+
+static struct slice logger_bare_unit(struct slice cell) {
+    return scan_begins(cell, "([") ? scan_before(slice_of(cell.data + 1, cell.bytes - 1), ")]") : cell;
+}
+
+/* A reading would have a digit in its time or its value. */
+bool logger_take_units(struct named_row *record) {
+    bool has_unit = false;
+    for (uint32_t i = 0; i < record->count; i++) {
+        const struct slice cell = logger_bare_unit(record->values[i]);
+        has_unit |= unit_is_known(cell);
+        if (!unit_is_known(cell) && scan_before(cell, SCAN_DIGITS).bytes < cell.bytes) return false;
+    }
+    for (uint32_t i = 0; i < record->count && has_unit; i++)
+        if (!meaning_abstains(logger_bare_unit(record->values[i])))
+            record->units[i] = logger_bare_unit(record->values[i]);
+    return has_unit;
 }
 
 bool logger_lacks(const struct named_row *record, struct slice value) {

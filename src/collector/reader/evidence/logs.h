@@ -43,6 +43,8 @@ struct slice logger_bare_name(struct slice name);
 /* Fills the columns from the header, and takes the further header rows of Campbell's TOA5 from the sheet. `text` is where
  * the file begins. */
 void logger_take_columns(struct slice text, struct sheet *sheet, struct named_row *ret_record);
+/* If the values are a row of units, as the first below a header may be, they become those of the columns. */
+bool logger_take_units(struct named_row *record);
 /* The zone in a column's name such as "Date Time, GMT-05:00"; empty if there is none. */
 struct slice logger_zone(struct slice name);
 /* Whether this make of logger writes the value where it has none. */

@@ -204,14 +204,24 @@ bool row_read_plain(struct row_work *work, struct row_vote *ret_vote) {
     return work->meaning.omission == OMISSION_NONE && work->meaning.marking == MARKING_GREEN;
 }
 
+/* A file of bare numbers has one column. */
+static enum status jury_refuse_reading(struct row_work *work) {
+    const struct named_row *record = work->row->record;
+    const struct column column =
+        record->form == NULL ? row_cell(work, COLUMN_VALUE).column : (struct column){.number = 1};
+    (void)blame_line(work->blame, record->line, STATUS_BAD_VALUE, "this is a reading, but a jury takes votes");
+    if (record->form != NULL && record->count > 1) return STATUS_BAD_VALUE;
+    advice_add(work->blame, "; if these are votes, add ");
+    advice_column(work->blame, COLUMN_VOTE, column);
+    return STATUS_BAD_VALUE;
+}
+
 enum status row_put_prediction(struct row_work *work, struct upload *upload) {
     const struct upload_reading *reading = work->reading;
     struct jury_names names;
     struct row_vote vote;
     struct prediction *prediction = row_vote_begin(work, &vote);
-    if (work->row->has[COLUMN_VALUE])
-        return blame_line(work->blame, prediction->line, STATUS_BAD_VALUE,
-                          "this is a reading, but a jury takes votes");
+    if (work->row->has[COLUMN_VALUE]) return jury_refuse_reading(work);
     TRY(row_take_meaning(work));
     if (upload_takes_written(reading) && row_goes_on(work)) return jury_put_checked(work, &names, &vote, upload);
     if (work->meaning.omission == OMISSION_NONE && row_goes_on(work)) TRY(row_read_vote(work, &vote));

@@ -143,7 +143,7 @@ static enum status label_read_listed(const struct row_work *work, uint32_t colum
 static bool label_is_mark(const struct row_work *work, uint32_t column) {
     const struct named_row *record = work->row->record;
     return record->state >= WORK_SKIPPED && record->roles[column] == COLUMN_VOTE &&
-           guide_release(work->reading->guide) == RELEASE_LATEST;
+           guide_release(work->reading->guide) < RELEASE_0_8;
 }
 
 enum status row_read_label(const struct row_work *work, uint32_t column, uint32_t *ret_class) {

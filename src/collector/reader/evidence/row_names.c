@@ -29,6 +29,7 @@ struct cell row_name(struct row_work *work, enum column_role role) {
     if (row_spread_role(work) != role) return cell;
     struct column column = work->row->record->columns[work->spread];
     struct slice name = row_judge(work->row, work->spread);
+    if (work->row->roles[work->spread] == COLUMN_VALUE) name = guide_map(work->reading->guide, column, name);
     cell.value =
         cell_join(role, cell.value, name.bytes > 0 ? name : slice_of_text("?"), work->joined, ROW_JOINED_BYTES);
     return (struct cell){column, work->row->has[COLUMN_VALUE] ? COLUMN_VALUE : COLUMN_VOTE, cell.line, cell.value};
@@ -147,6 +148,33 @@ enum status row_check_source(struct row_work *work, const char *about) {
     return STATUS_CONFLICT;
 }
 
+/* Without its case, its accents and the punctuation at its end. The caller frees it. */
+static char *row_fold(const char *subject) {
+    char *folded = plain_folded(slice_of_text(subject));
+    size_t bytes = strlen(folded);
+    while (bytes > 0 && strchr(" .:", folded[bytes - 1]) != NULL) folded[--bytes] = '\0';
+    for (size_t i = 0; i < bytes; i++)
+        if (folded[i] == '_' || folded[i] == '-') folded[i] = ' ';
+    return folded;
+}
+
+/* "level" and "Level" would be two series, of which neither has all readings. */
+static enum status row_check_spelling(struct row_work *work, const char *subject) {
+    json_t *spellings = work->row->memory->spellings;
+    char *folded = row_fold(subject);
+    const char *first = json_string_value(json_object_get(spellings, folded));
+    if (first == NULL) MUST(json_object_set_new(spellings, folded, json_string(subject)));
+    free(folded);
+    if (first == NULL || strcmp(first, subject) == 0) return STATUS_OK;
+    struct cell cell = row_name(work, COLUMN_SUBJECT);
+    cell.value = slice_of_text(subject);
+    (void)advice_refuse(work->blame, &cell, STATUS_CONFLICT, "would be another series than ");
+    advice_add(work->blame, "\"%s\"; if they are one, add ", first);
+    advice_map(work->blame, (struct column){0}, cell.value, first);
+    advice_add(work->blame, "; if not, rename one");
+    return STATUS_CONFLICT;
+}
+
 /* For a plain question, what is judged is the observation. */
 enum status row_set_subject(struct row_work *work) {
     const struct upload_reading *reading = work->reading;
@@ -162,11 +190,31 @@ enum status row_set_subject(struct row_work *work) {
     char *plain = plain_text(name, &bytes);
     if (bytes > 0) evidence_set_text(work->tell, reading->topic != NULL ? "subject" : "observation", plain);
     free(plain);
-    if (reading->topic == NULL || json_is_string(json_object_get(work->tell, "subject"))) return STATUS_OK;
-    return row_refuse_nameless(work);
+    const char *subject = json_string_value(json_object_get(work->tell, "subject"));
+    if (reading->topic == NULL) return STATUS_OK;
+    if (subject == NULL) return row_refuse_nameless(work);
+    json_t *agreed = work->row->memory->subjects;
+    if (!is_reading || json_object_get(agreed, subject) != NULL) return STATUS_OK;
+    TRY(row_check_spelling(work, subject));
+    MUST(json_object_set_new(agreed, subject, json_null()));
+    return STATUS_OK;
 }
 
+/* One subject for all rows is no cure where each is a case, or where a column has the subjects. */
 enum status row_refuse_nameless(const struct row_work *work) {
-    return blame_line(work->blame, work->row->record->line, STATUS_MISSING, "this row names no subject%s",
-                      work->reading->is_tracked ? "" : "; add --subject NAME, or --column subject=COLUMN");
+    const struct evidence_row *row = work->row;
+    const struct upload_reading *reading = work->reading;
+    (void)blame_line(work->blame, row->record->line, STATUS_MISSING, "this row names no subject");
+    if (reading->is_tracked) return STATUS_MISSING;
+    if (row->has[COLUMN_VALUE] && !row->has[COLUMN_SUBJECT] && row->strays.quantity != LAYOUT_NONE) {
+        advice_add(work->blame, "; if a column names the quantities, add ");
+        advice_column(work->blame, COLUMN_SUBJECT, row->record->columns[row->strays.quantity]);
+        advice_add(work->blame, "; if all rows are of one, add --subject NAME");
+    } else if (row->has[COLUMN_SUBJECT]) {
+        advice_add(work->blame, "; fill it in, or name another column with --column subject=COLUMN");
+    } else {
+        advice_add(work->blame, "; add %s--column subject=COLUMN",
+                   reading->may_name_subject || row->has[COLUMN_VALUE] ? "--subject NAME, or " : "");
+    }
+    return STATUS_MISSING;
 }

@@ -83,8 +83,10 @@ enum status row_set_value(struct row_work *work) {
     struct slice unit = row_cell(work, COLUMN_UNIT).value;
     struct cell cell = row_cell(work, COLUMN_VALUE);
     bool is_mapped = true;
+    uint32_t column = LAYOUT_NONE;
     for (uint32_t i = 0; i < record->count; i++) {
         if (work->row->roles[i] != COLUMN_VALUE || (work->row->is_spread[i] && i != work->spread)) continue;
+        column = i;
         is_mapped = cell.value.data != scan_trim(record->values[i]).data;
         if (unit.bytes == 0) unit = guide_map(work->reading->guide, cell.column, record->units[i]);
     }
@@ -99,6 +101,7 @@ enum status row_set_value(struct row_work *work) {
     else
         bare = cell.value;
     if (unit.bytes == 0) TRY(row_take_shared_unit(work, cell.column, terms.unit, &unit));
+    if (unit.bytes == 0 && column != LAYOUT_NONE) TRY(row_check_stray_unit(work, column, &unit));
     if (unit.bytes > 0 && terms.unit.bytes > 0 && !unit_same(unit, terms.unit)) {
         meaning_omit(&work->meaning, row_meanings(work), OMISSION_UNIT, utf8_valid(unit) ? unit : cell.column.name);
         return STATUS_OK;
@@ -122,15 +125,22 @@ enum status row_set_value(struct row_work *work) {
 
 /* Of when. */
 
-/* A device's local time, taken for UTC, is hours ahead or behind. Only for a recent reading can that be seen. */
+/* Whether it is taken for UTC, although neither it nor anybody else has said so. */
+static bool row_lacks_zone(const struct row_work *work, const struct cell *cell, uint64_t us) {
+    struct moment_style style = guide_times(work->row->timing);
+    uint64_t shifted_us;
+    style.ahead_s = 3600;
+    return !style.is_zoned && moment_in_style(cell->value, style, &shifted_us) == STATUS_OK && shifted_us != us;
+}
+
+/* A device's local time, taken for UTC, is hours ahead or behind. Unless a stray column tells, that shows only for a recent reading. */
 static enum status row_check_zone(const struct row_work *work, const struct cell *cell, uint64_t us) {
     const uint64_t zones_us = UINT64_C(15) * 3600 * 1000000;
     struct upload_reading *reading = work->reading;
-    struct moment_style style = guide_times(work->row->timing);
-    uint64_t apart_us = us > reading->now_us ? us - reading->now_us : reading->now_us - us, shifted_us;
-    if (style.is_zoned || apart_us <= ROUND_EARLY_US || apart_us > zones_us) return STATUS_OK;
-    style.ahead_s = 3600;
-    if (moment_in_style(cell->value, style, &shifted_us) != STATUS_OK || shifted_us == us) return STATUS_OK;
+    const uint64_t apart_us = us > reading->now_us ? us - reading->now_us : reading->now_us - us;
+    const bool lacks_zone = row_lacks_zone(work, cell, us);
+    TRY(row_check_stray_time(work, cell, lacks_zone));
+    if (!lacks_zone || apart_us <= ROUND_EARLY_US || apart_us > zones_us) return STATUS_OK;
     reading->notes.lacks_zone = true;
     if (us < reading->now_us || reading->topic == NULL || reading->take != NULL) return STATUS_OK;
     return advice_refuse(
@@ -149,7 +159,9 @@ enum status row_set_time(struct row_work *work) {
         is_guessed && scan_only(cell.value, SCAN_DIGITS ".") && scan_before(cell.value, ".").bytes < strlen("46097");
     bool has_time = !is_duration && !meaning_is_blank(cell.value);
     if (!has_time && (!is_reading || !reading->is_fresh)) return STATUS_OK;
-    if (has_time) TRY(advice_take_time(work->row->timing, &cell, &us, work->blame));
+    work->is_dated = has_time;
+    if (has_time)
+        TRY(advice_take_time(work->row->timing, &cell, is_reading && reading->topic != NULL, &us, work->blame));
     if (has_time && is_reading) TRY(row_check_zone(work, &cell, us));
     MUST(json_object_set_new(work->tell, "observed_at", json_integer((json_int_t)us)));
     if (work->row->has[COLUMN_OBSERVATION] || json_object_get(work->tell, "observation") != NULL) return STATUS_OK;
@@ -180,8 +192,8 @@ enum status row_put_reading(struct row_work *work, struct upload *upload) {
     enum status status =
         !utf8_valid(slice_of(source, bytes))
             ? blame_line(work->blame, plain.line, STATUS_BAD_FORMAT, "a name is not UTF-8: save the file as UTF-8")
-        : reading->take != NULL ? reading->take(reading->context, &plain, work->blame)
-                                : STATUS_OK;
+            : row_check_stray_quantity(work, &plain);
+    if (status == STATUS_OK && reading->take != NULL) status = reading->take(reading->context, &plain, work->blame);
     free(source);
     if (status != STATUS_OK || reading->take != NULL) return status;
     json_t *line = json_pack("{s:O?,s:s,s:s,s:I}", "topic", json_object_get(reading->topic, "topic"), "subject",

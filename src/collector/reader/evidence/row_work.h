@@ -17,6 +17,7 @@ struct row_work {
     uint32_t favoured; /* the hypothesis that the row is for, or PLAIN_NO_VOTE */
     bool abstains;     /* unlike a vote that is pending, or that the user skips */
     bool is_rounded;
+    bool is_dated;     /* by the row, and not by the clock */
     struct slice unit; /* of a reading, if the terms have none */
     bool has_unit;     /* the terms', and it says so */
     char *joined;      /* ROW_JOINED_BYTES */
@@ -53,6 +54,11 @@ enum status row_spell(const struct row_work *work, const struct cell *cell, stru
 enum status row_set_value(struct row_work *work) MUST_USE;
 enum status row_set_time(struct row_work *work) MUST_USE;
 enum status row_put_reading(struct row_work *work, struct upload *upload) MUST_USE;
+
+/* row_strays.c: what a reading would lose with the columns that are not read. The first is for a value without a unit. */
+enum status row_check_stray_unit(const struct row_work *work, uint32_t column, struct slice *ret_unit) MUST_USE;
+enum status row_check_stray_time(const struct row_work *work, const struct cell *time, bool lacks_zone) MUST_USE;
+enum status row_check_stray_quantity(const struct row_work *work, const struct plain_row *plain) MUST_USE;
 
 /* row_vote.c: what a judge says. */
 struct row_vote {

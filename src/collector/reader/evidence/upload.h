@@ -50,7 +50,10 @@ struct upload_reading {
     const char *question; /* for lines that name none; may be NULL */
     /* Instead of questions: a jury or series as the API has it, or just its "hypotheses" or "number". */
     const json_t *topic;
-    const char *subject; /* for a file that names none; may be NULL */
+    const char *subject;   /* for a file that names none; may be NULL */
+    bool may_name_subject; /* the command has --subject, so advice may offer it */
+    json_t *
+        spellings; /* an object whose values become the subjects of readings; several files may share it. May be NULL */
     /* With a series, gets the rows of all sensors, and the upload stays empty. May be NULL. */
     enum status (*take)(void *context, const struct plain_row *row, struct blame *ret_blame);
     /* With a jury, gets the rows of all judges, and the upload has only what this adds to it. A repeated row comes once, and

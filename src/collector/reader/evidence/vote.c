@@ -11,8 +11,8 @@
 #include "reader/field/logarithm.h"
 #include "reader/field/meaning.h"
 #include "reader/field/score.h"
-#include "reader/guess/heading.h"
 #include "text/fields.h"
+#include "text/heading.h"
 #include "text/scan.h"
 #include "text/words.h"
 

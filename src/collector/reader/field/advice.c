@@ -109,7 +109,7 @@ enum status advice_remedy(struct blame *blame, const struct cell *cell, enum sta
     return status;
 }
 
-enum status advice_take_time(const struct guide *guide, const struct cell *cell, uint64_t *ret_us,
+enum status advice_take_time(const struct guide *guide, const struct cell *cell, bool is_needed, uint64_t *ret_us,
                              struct blame *ret_blame) {
     struct moment_style style = guide_times(guide);
     enum status status = moment_in_style(cell->value, style, ret_us);
@@ -123,5 +123,6 @@ enum status advice_take_time(const struct guide *guide, const struct cell *cell,
         why = "is skipped or repeated when the clocks change: give its offset, as in --timezone +01:00";
     else if (has_order)
         why = "has an ambiguous day and month: add --dates dmy or --dates mdy (or ymd)";
-    return advice_remedy(ret_blame, cell, advice_refuse(ret_blame, cell, status, why), NULL);
+    (void)advice_refuse(ret_blame, cell, status, why);
+    return is_needed ? status : advice_remedy(ret_blame, cell, status, NULL);
 }

@@ -27,8 +27,8 @@ struct slice cell_join(enum column_role role, struct slice first, struct slice s
 enum status advice_refuse(struct blame *ret_blame, const struct cell *cell, enum status status, const char *why);
 /* Appends how to say what the value means, as one of `words` (NULL: there is no such way), or to do without the column. */
 enum status advice_remedy(struct blame *blame, const struct cell *cell, enum status status, const char *words);
-/* Reads a time, or refuses it with the options that would settle it. */
-enum status advice_take_time(const struct guide *guide, const struct cell *cell, uint64_t *ret_us,
+/* Reads a time, or refuses it with the options that would settle it. One that `is_needed` can't be done without. */
+enum status advice_take_time(const struct guide *guide, const struct cell *cell, bool is_needed, uint64_t *ret_us,
                              struct blame *ret_blame) MUST_USE;
 
 #endif

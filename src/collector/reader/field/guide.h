@@ -7,6 +7,7 @@
 
 #include "reader/field/moment.h"
 #include "reader/tokens.h"
+#include "text/heading.h"
 
 /* What a column, or a field in JSON, is taken for. */
 #define COLUMN_ROLES(X)                                                                                              \
@@ -63,20 +64,11 @@ struct guide_rules {
     struct guide_pair list[GUIDE_RULES_MAX];
 };
 
-/* What a model's numbers are. Logits differ from logarithms only where one column stands for two classes. */
-enum score_scale {
-    SCALE_UNKNOWN,
-    SCALE_PROBABILITIES,
-    SCALE_PERCENTAGES,
-    SCALE_COUNTS,
-    SCALE_LOGARITHMS,
-    SCALE_LOGITS
-};
 /* From SCALE_PROBABILITIES on, and then NULL. */
 extern const char *const score_scale_names[];
 
 /* Whose guesses are made. A stored sample is bound to the votes as the release that drew it has read them. */
-enum reading_release { RELEASE_LATEST, RELEASE_0_8, RELEASE_0_7, RELEASES_COUNT };
+enum reading_release { RELEASE_LATEST, RELEASE_0_9, RELEASE_0_8, RELEASE_0_7, RELEASES_COUNT };
 
 /* Texts are borrowed. */
 struct guide {

@@ -233,7 +233,7 @@ static enum status meaning_add_expiry(struct meaning *meaning, struct meaning_re
         meaning->is_withdrawn |= scan_begins(value, "-");
         return STATUS_OK;
     }
-    TRY(advice_take_time(reader.guide, cell, &until_us, ret_blame));
+    TRY(advice_take_time(reader.guide, cell, false, &until_us, ret_blame));
     meaning->is_withdrawn |= until_us > 0 && until_us < reader.now_us;
     return STATUS_OK;
 }

@@ -30,6 +30,31 @@ static void classes_move(json_t *words, json_t *more) {
     json_decref(more);
 }
 
+static json_int_t classes_times(const json_t *spellings, const char *word) {
+    return json_integer_value(json_object_get(spellings, word));
+}
+
+static void classes_count_spelling(json_t *spellings, struct slice word, uint32_t times) {
+    json_t *text = json_stringn((const char *)word.data, vote_whole(word).bytes);
+    const char *key = json_string_value(text);
+    if (key != NULL) (void)json_object_set_new(spellings, key, json_integer(classes_times(spellings, key) + times));
+    json_decref(text);
+}
+
+/* So that no stray cell, and no single member's headings, spell a class for all. */
+static void classes_respell(json_t *words, json_t *spellings) {
+    const char *word;
+    json_t *times;
+    json_object_foreach(spellings, word, times) {
+        const uint32_t at = vote_find_name(words, slice_of_text(word));
+        if (at == PLAIN_NO_VOTE) continue;
+        const char *present = json_string_value(json_array_get(words, at));
+        const json_int_t lead = json_integer_value(times) - classes_times(spellings, present);
+        if (lead > 0 || (lead == 0 && strcmp(word, present) < 0))
+            MUST(json_array_set_new(words, at, json_string(word)));
+    }
+}
+
 /* Headings. */
 
 enum classes_sign {
@@ -238,6 +263,13 @@ void classes_add_labels(struct classes *classes, const struct survey *survey, bo
             classes_gather(&survey->columns[i], words);
     json_decref(first);
     json_decref(pair);
+    for (uint32_t i = 0; i < survey->count && classes->spellings != NULL; i++) {
+        const struct survey_column *column = &survey->columns[i];
+        if ((column->role != COLUMN_VOTE && !classes_may_be_in(column)) || !survey_shares_words(column, words))
+            continue;
+        for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(&column->words, entry)) != NULL;)
+            classes_count_spelling(classes->spellings, dictionary_text(entry), entry->value);
+    }
     classes_move(classes->labelled, words);
 }
 
@@ -281,6 +313,9 @@ bool classes_add_headings(struct classes *classes, const struct survey *survey, 
         bool are_scores = json_array_size(words) > 1 &&
                           (sign != CLASSES_NUMBERS || (guide != NULL && guide->scale != SCALE_UNKNOWN)) &&
                           classes_agree(words, survey, is_sure);
+        const uint32_t count = (uint32_t)json_array_size(words);
+        for (uint32_t h = 0; h < count && are_scores && classes->spellings != NULL; h++)
+            classes_count_spelling(classes->spellings, vote_hypothesis(words, h), 1 + survey->rows / count);
         classes_move(are_scores ? classes->headed : classes->numbered, words);
         return are_scores;
     }
@@ -304,6 +339,8 @@ static bool classes_are_digits(const struct classes *classes) {
 /* Snorkel abstains with -1, and others with the 0 between 1 and -1. Unless the truth tells, reading refuses the -1. */
 json_t *classes_settle(struct classes *classes) {
     json_t *words = classes->labelled;
+    classes_respell(words, classes->spellings);
+    classes_respell(classes->headed, classes->spellings);
     uint32_t minus = vote_find_name(words, slice_of_text("-1")), zero = vote_find_name(words, slice_of_text("0"));
     if (minus != PLAIN_NO_VOTE && zero != PLAIN_NO_VOTE)
         MUST(json_array_remove(words, classes->is_signed ? zero : minus));
@@ -317,6 +354,7 @@ json_t *classes_settle(struct classes *classes) {
                                                              : vote_sorted(classes->numbered);
     if (hypotheses == NULL && json_array_size(words) == 1) hypotheses = classes_pair_of(words);
     if (hypotheses == NULL && classes->has_shares) hypotheses = json_pack("[ss]", "yes", "no");
+    json_decref(classes->spellings);
     json_decref(classes->numbered);
     json_decref(classes->headed);
     json_decref(words);

@@ -10,8 +10,10 @@ struct classes {
     json_t *headed; /* by columns of scores; these are complete, so they go before the labels */
     json_t *labelled;
     json_t *numbered; /* by columns of numbers that are no valid scores: the last resort, so that a row can say why */
-    bool is_open;     /* there are numbers for a first hypothesis that has no name */
-    bool has_shares;  /* the same for a 1 */
+    json_t
+        *spellings;  /* may be an object: how often each word has come, so that a class gets its commonest spelling */
+    bool is_open;    /* there are numbers for a first hypothesis that has no name */
+    bool has_shares; /* the same for a 1 */
     bool keeps_digits;  /* may be set, as in the guide */
     bool wants_logliks; /* may be set: only `headed` is filled, from a question's log-likelihoods */
     bool are_unmarked;  /* then: no heading says that they are */

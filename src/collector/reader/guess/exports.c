@@ -98,7 +98,7 @@ void exports_give_roles(struct evidence_row *row, const struct upload_reading *r
         exports_take_turk(row, reading);
     else if (exports_is_of_studio(record))
         exports_take_studio(row);
-    else if (release == RELEASE_LATEST && exports_find(record, "assignment:worker_id") != LAYOUT_NONE)
+    else if (release < RELEASE_0_8 && exports_find(record, "assignment:worker_id") != LAYOUT_NONE)
         exports_take_toloka(row, reading);
 }
 
@@ -140,7 +140,7 @@ static enum status exports_check_turk(const struct evidence_row *row, struct bla
 }
 
 enum status exports_review(struct evidence_row *row, const struct upload_reading *reading, struct blame *ret_blame) {
-    if (guide_release(reading->guide) != RELEASE_LATEST || guide_assigns(reading->guide, COLUMN_VOTE) ||
+    if (guide_release(reading->guide) >= RELEASE_0_8 || guide_assigns(reading->guide, COLUMN_VOTE) ||
         (reading->wants_answers && guide_assigns(reading->guide, COLUMN_TRUTH)))
         return STATUS_OK;
     if (exports_is_of_turk(row->record)) return exports_check_turk(row, ret_blame);

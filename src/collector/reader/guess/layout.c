@@ -54,7 +54,10 @@ static enum status layout_find_subject(struct evidence_row *row, const struct up
         (reading->topic == NULL && row->has[COLUMN_TIME]))
         return STATUS_OK;
     for (uint32_t i = 0; i < row->record->count; i++) {
-        enum subject_claim claim = layout_claim_of(row, i);
+        /* An array in JSON, such as the places of the evidence, names no case. */
+        const bool is_array = row->record->columns[i].number == 0 && row->surveyed[i]->lists > 0 &&
+                              guide_release(reading->guide) == RELEASE_LATEST;
+        enum subject_claim claim = is_array ? SUBJECT_NONE : layout_claim_of(row, i);
         rivals = claim > best ? 0 : rivals + (claim == best);
         if (claim <= best) continue;
         best = claim;

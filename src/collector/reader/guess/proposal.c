@@ -20,7 +20,6 @@ struct proposal_review *proposal_open(void) {
     proposal->warnings = json_array();
     proposal->doubts = json_array();
     proposal->heads = json_object();
-    proposal->spellings = json_object();
     return proposal;
 }
 
@@ -30,7 +29,6 @@ void proposal_close(struct proposal_review *proposal) {
     json_decref(proposal->warnings);
     json_decref(proposal->doubts);
     json_decref(proposal->heads);
-    json_decref(proposal->spellings);
     dictionary_free(&proposal->answers);
     dictionary_free(&proposal->words);
     free(proposal->files);
@@ -190,6 +188,27 @@ static void proposal_doubt_exports(const struct evidence_row *row, const struct 
     }
 }
 
+/* Bare labels decide far less than labels with their scores. A column whose heading says nothing is a score only if it is never below one
+ * half, or follows the label, and even then it may be a feature. */
+static void proposal_doubt_score(const struct evidence_row *row, const struct upload_reading *reading, uint32_t i) {
+    const struct survey_column *column = row->surveyed[i];
+    const uint32_t vote = row->layout.places[COLUMN_VOTE];
+    const bool is_headed =
+        column->kind == HEADING_PREDICTION || column->kind == HEADING_MODEL || column->kind == HEADING_SCORE;
+    if (row->roles[i] != COLUMN_REMARK || !survey_has_shares(column)) return;
+    if (is_headed)
+        proposal_remark_on_column(
+            row, reading, i, proposal_doubt,
+            "is passed over; give it to --column ignore, or if it says how sure the label is, add",
+            COLUMN_CONFIDENCE);
+    else if (column->kind == HEADING_OTHER && column->fractions >= SURVEY_TELLING_ROWS &&
+             column->large + column->negatives == 0 &&
+             (survey_may_be_confidence(column) ||
+              (survey_has_flags(row->surveyed[vote]) && survey_agreement(row, (uint32_t[]){i, vote}, 2) > 0.8)))
+        proposal_remark_on_column(row, reading, i, proposal_warn,
+                                  "is passed over. If it says how sure the label is, add", COLUMN_CONFIDENCE);
+}
+
 static void proposal_warn_of_columns(const struct evidence_row *row, const struct upload_reading *reading) {
     const bool lacks_numbers =
         row->layout.places[COLUMN_VOTE] != LAYOUT_NONE && !row->layout.has_shares[row->layout.places[COLUMN_VOTE]] &&
@@ -210,10 +229,7 @@ static void proposal_warn_of_columns(const struct evidence_row *row, const struc
             words_occur(column->name, "final|overall|maj|majority|consensus|aggregate*|adjudicated|corrected"))
             proposal_remark_on_column(row, reading, i, proposal_warn,
                                       "counts as a judge, but may sum up the others. If it does, add", COLUMN_IGNORE);
-        if (reading->wants_scores && lacks_numbers && row->roles[i] == COLUMN_REMARK &&
-            column->kind == HEADING_PREDICTION && survey_has_shares(column))
-            proposal_remark_on_column(row, reading, i, proposal_warn,
-                                      "is passed over. If it says how sure the label is, add", COLUMN_CONFIDENCE);
+        if (reading->wants_scores && lacks_numbers) proposal_doubt_score(row, reading, i);
     }
 }
 
@@ -223,8 +239,6 @@ enum status proposal_check_columns(struct evidence_row *row, const struct upload
     if (reading->layouts == NULL) return STATUS_OK;
     struct proposal_review *proposal = reading->layouts->proposal;
     if (proposal->doubts_classes) TRY(proposal_check_counts(row, ret_blame));
-    if (proposal->doubts_classes && !reading->wants_answers && row->number == 0)
-        proposal_hear_spellings(proposal, row);
     if (proposal->file.line == 0) proposal->file.line = row->record->line;
     proposal->file.has_scores |= row->layout.shape != LAYOUT_LABELS;
     proposal->has_usual_pair = vote_has_synonyms(row->terms.hypotheses);

@@ -66,29 +66,9 @@ static void proposal_warn_of_spelling(struct proposal_review *proposal, const js
                 proposal_list(classes).text));
 }
 
-void proposal_hear_spellings(struct proposal_review *proposal, const struct evidence_row *row) {
-    for (uint32_t i = 0; i < row->record->count; i++) {
-        if (row->roles[i] != COLUMN_VOTE || row->layout.has_shares[i]) continue;
-        const struct dictionary *words = &row->surveyed[i]->words;
-        for (const struct dictionary_entry *entry = NULL; (entry = dictionary_next(words, entry)) != NULL;) {
-            json_t *word = layouts_text(vote_whole(dictionary_text(entry)));
-            proposal_count(proposal->spellings, json_string_value(word), entry->value);
-            json_decref(word);
-        }
-    }
-}
-
-/* One odd cell may give a class its spelling, as "CAT" does, or be a class of its own, as a word in other code points is. */
+/* One odd cell may be a class of its own, as a word in other code points is. */
 static void proposal_warn_of_odd_cells(struct proposal_review *proposal, const json_t *classes) {
     uint64_t labels = 0, votes[HYPOTHESES_MAX] = {0};
-    const char *word, *commonest[HYPOTHESES_MAX] = {0};
-    json_t *count;
-    json_object_foreach(proposal->spellings, word, count) {
-        const uint32_t h = vote_find_name(classes, slice_of_text(word));
-        if (h < HYPOTHESES_MAX && (commonest[h] == NULL || proposal_times(proposal->spellings, word) >
-                                                               proposal_times(proposal->spellings, commonest[h])))
-            commonest[h] = word;
-    }
     for (const struct proposal_file *file = proposal->files; file < proposal->files + proposal->count; file++)
         for (uint32_t h = 0; h < HYPOTHESES_MAX && !file->is_answers; h++) {
             if (file->has_scores) return;
@@ -97,19 +77,25 @@ static void proposal_warn_of_odd_cells(struct proposal_review *proposal, const j
         }
     for (uint32_t h = 0; h < json_array_size(classes) && h < HYPOTHESES_MAX; h++) {
         const char *name = json_string_value(json_array_get(classes, h));
-        const uint64_t own = proposal_times(proposal->spellings, name);
-        if (own > 0 && own < proposal_times(proposal->spellings, commonest[h]))
-            proposal_warn(
-                proposal,
-                json_sprintf(
-                    "the outcomes will say \"%s\", although more labels say \"%s\"; choose with --hypotheses", name,
-                    commonest[h]));
-        else if (votes[h] > 0 && votes[h] < PROPOSAL_SLIP_TIMES && votes[h] * PROPOSAL_SLIP_ONE_IN < labels)
+        if (votes[h] > 0 && votes[h] < PROPOSAL_SLIP_TIMES && votes[h] * PROPOSAL_SLIP_ONE_IN < labels)
             proposal_warn(
                 proposal,
                 json_sprintf(
                     "\"%s\" is a class of its own, but hardly any vote has it. If it is a slip, add --map WORD=CLASS; else name all with --hypotheses",
                     name));
+    }
+}
+
+/* Zooniverse keeps a whole task, with its answer, as JSON in one cell. */
+static void proposal_doubt_objects(struct proposal_review *proposal, const json_t *classes) {
+    for (uint32_t h = 0; h < json_array_size(classes); h++) {
+        const struct slice name = vote_hypothesis(classes, h);
+        if (!scan_begins(name, "[{") || !scan_has(name, "{\"")) continue;
+        proposal_doubt(
+            proposal,
+            json_string(
+                "the votes are whole objects of JSON inside their cells; put the answers alone into a column"));
+        return;
     }
 }
 
@@ -154,6 +140,7 @@ enum status proposal_check_names(struct layouts *layouts, size_t members, const 
             found->has_scores ? "headings" : "label ", found->has_scores ? "" : found->name_given.text, list.text,
             list.text);
     }
+    proposal_doubt_objects(proposal, layouts->classes);
     proposal_warn_of_spelling(proposal, layouts->classes);
     proposal_warn_of_own_words(proposal, layouts->classes, members);
     proposal_warn_of_odd_cells(proposal, layouts->classes);

@@ -14,6 +14,7 @@ struct proposal_order {
     struct column column;
     size_t file;
     bool is_telling, may_be_own;
+    bool is_no_subject; /* a cell is empty or too long for one */
     struct row_order rows;
 };
 
@@ -88,9 +89,12 @@ void proposal_hear_places(struct proposal_review *proposal, const struct evidenc
     const struct named_row *record = row->record;
     const uint32_t subject = row->layout.places[COLUMN_SUBJECT];
     const uint64_t place = subject != LAYOUT_NONE ? row_order_hash(record->values[subject]) : row->number;
-    for (uint32_t i = 0; i < record->count; i++)
-        if (proposal->placed[i] != NULL && record->values[i].bytes > 0)
-            row_order_add(&proposal->placed[i]->rows, record->values[i], place, record->line);
+    for (uint32_t i = 0; i < record->count; i++) {
+        struct proposal_order *order = proposal->placed[i];
+        if (order == NULL) continue;
+        order->is_no_subject |= record->values[i].bytes == 0 || record->values[i].bytes > SUBJECT_BYTES_MAX;
+        if (record->values[i].bytes > 0) row_order_add(&order->rows, record->values[i], place, record->line);
+    }
 }
 
 /* Only the first file's column of each name is kept. 0.7.0 drew its samples without this check. */
@@ -105,9 +109,11 @@ enum status proposal_check_places(struct proposal_review *proposal, const struct
         if (row_order_differs(&first->rows, &order->rows, order->is_telling, &line)) {
             (void)blame_line(
                 ret_blame, line, STATUS_CONFLICT,
-                "rows would be joined by their places, but the column \"%s\" has another order than in %.200s; sort the files alike, or join by it with ",
+                "rows would be joined by their places, but the column \"%s\" has another order than in %.200s; sort the files alike, or ",
                 proposal_shown(order->column.name).text, proposal->files[first->file].name);
-            advice_column(ret_blame, COLUMN_SUBJECT, order->column);
+            const bool can_join = !order->is_no_subject && !first->is_no_subject;
+            advice_add(ret_blame, can_join ? "join by it with " : "give both a column of ids");
+            if (can_join) advice_column(ret_blame, COLUMN_SUBJECT, order->column);
             advice_add(ret_blame, "; if it says nothing about the cases, add ");
             advice_column(ret_blame, COLUMN_IGNORE, order->column);
             if (!order->may_be_own && guide_release(reading->guide) != RELEASE_0_7) return STATUS_CONFLICT;

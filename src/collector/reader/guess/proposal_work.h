@@ -32,7 +32,6 @@ struct proposal_review {
     bool doubts_classes, has_usual_pair, keeps_digits, answers_name_classes;
     bool waives_doubts;
     json_t *warnings, *doubts, *heads;
-    json_t *spellings;                 /* how often each label has come in the members' first rows */
     struct proposal_file *files, file; /* the earlier ones, and the one that is being read */
     size_t count;
     uint64_t votes;
@@ -105,7 +104,6 @@ enum status proposal_check_words(struct layouts *layouts, size_t members, const 
                                  struct blame *ret_blame) MUST_USE;
 
 /* proposal_names.c. */
-void proposal_hear_spellings(struct proposal_review *proposal, const struct evidence_row *row);
 enum status proposal_check_names(struct layouts *layouts, size_t members, const char **ret_file,
                                  struct blame *ret_blame) MUST_USE;
 

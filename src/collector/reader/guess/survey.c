@@ -112,7 +112,7 @@ static bool survey_add_list(struct survey_column *column, struct slice value) {
 /* Until 0.8.0, a spreadsheet's errors other than "#N/A" were labels, and so a stored sample may have one as a class. */
 static bool survey_abstains(const struct guide *guide, struct slice value) {
     return meaning_abstains(value) &&
-           (value.data[0] != '#' || guide_release(guide) == RELEASE_LATEST || words_are(value, "#n/a"));
+           (value.data[0] != '#' || guide_release(guide) < RELEASE_0_8 || words_are(value, "#n/a"));
 }
 
 /* `value` is what the guide makes of that which is `written`, and `score` is the latter as a number. */

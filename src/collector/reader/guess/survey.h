@@ -3,7 +3,7 @@
 #define READER_SURVEY_H
 
 #include "reader/evidence/evidence_row.h"
-#include "reader/guess/heading.h"
+#include "text/heading.h"
 
 enum { SURVEY_ROWS = 2000, SURVEY_FIRSTS = 32, SURVEY_TELLING_ROWS = 20, SURVEY_ORDERS = MOMENT_YEAR_FIRST + 1 };
 

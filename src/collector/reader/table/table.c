@@ -123,7 +123,7 @@ static enum status table_take_kind(struct report_table *table, struct meaning *m
 static enum status table_take_time(struct report_table *table, uint64_t *ret_us) {
     struct cell cell = table_cell(table, COLUMN_TIME);
     if (meaning_abstains(cell.value)) return STATUS_OK;
-    enum status status = advice_take_time(table->reports->guide, &cell, ret_us, table->blame);
+    enum status status = advice_take_time(table->reports->guide, &cell, false, ret_us, table->blame);
     return table->layout->has_guessed_time ? STATUS_OK : status;
 }
 

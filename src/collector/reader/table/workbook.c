@@ -55,6 +55,12 @@ struct workbook_cell {
     struct workbook_text text;
 };
 
+/* Merged cells. */
+struct workbook_range {
+    struct workbook_cell corner;
+    uint32_t last_column;
+};
+
 struct workbook {
     zip_t *archive;
     XML_Parser parser;
@@ -68,6 +74,7 @@ struct workbook {
     char folder[WORKBOOK_PATH_BYTES]; /* of the main part */
     bool is_1904, is_in_styles;
     bool is_as_stored;  /* cells are read as 0.8.0 did, to which a sample that it has drawn is bound */
+    bool is_latest;     /* 0.9.0 read covered cells too, and kept the exponents of short numbers */
     bool is_uncomputed; /* its writer has left the formulas to the spreadsheet that opens it */
     bool has_clock[CSV_FIELDS_MAX + 1];
     uint8_t formats[WORKBOOK_STYLES_MAX], styles[WORKBOOK_STYLES_MAX];
@@ -75,8 +82,9 @@ struct workbook {
     char *texts;
     size_t bytes, capacity;
     struct workbook_text *shared;
-    struct workbook_cell *cells; /* those that are filled */
-    size_t shared_count, count;
+    struct workbook_cell *cells;   /* those that are filled */
+    struct workbook_range *ranges; /* of the sheet that is open */
+    size_t shared_count, count, ranges_count;
     size_t first; /* of the sheet that is open */
     uint32_t width;
     /* The cell or shared text that is open. */
@@ -264,8 +272,30 @@ static void workbook_merge(struct workbook *book, const char **attributes) {
     if (book->count == book->first || book->is_as_stored) return;
     struct workbook_cell *cell =
         bsearch(&corner, book->cells + book->first, book->count - book->first, sizeof corner, workbook_compare_cells);
-    if (cell != NULL && workbook_take_column(&last) > 0 && workbook_number(last) <= WORKBOOK_ROWS_MAX)
-        cell->last_row = workbook_number(last);
+    const uint32_t last_column = workbook_take_column(&last);
+    corner.last_row = workbook_number(last);
+    if (last_column == 0 || corner.last_row > WORKBOOK_ROWS_MAX) return;
+    if (cell != NULL) cell->last_row = corner.last_row;
+    if (!book->is_latest) return;
+    book->ranges = array_extended(book->ranges, book->ranges_count, sizeof *book->ranges);
+    book->ranges[book->ranges_count++] =
+        (struct workbook_range){corner, last_column < book->width ? last_column : book->width};
+}
+
+/* Only the corner of merged cells can be seen, but LibreOffice saves what the others held before. */
+static void workbook_drop_covered(struct workbook *book) {
+    uint32_t covered_rows[CSV_FIELDS_MAX + 1] = {0}; /* the last one, by column */
+    size_t kept = book->first, next = 0;
+    if (book->ranges_count == 0) return;
+    array_sort(book->ranges, book->ranges_count, sizeof *book->ranges, workbook_compare_cells);
+    for (const struct workbook_cell *cell = book->cells + kept; cell < book->cells + book->count; cell++) {
+        for (; next < book->ranges_count && workbook_compare_cells(&book->ranges[next].corner, cell) < 0; next++)
+            for (uint32_t c = book->ranges[next].corner.column; c <= book->ranges[next].last_column; c++)
+                covered_rows[c] = book->ranges[next].corner.last_row;
+        if (covered_rows[cell->column] < cell->row) book->cells[kept++] = *cell;
+    }
+    book->count = kept;
+    book->ranges_count = 0;
 }
 
 /* All that was appended since the last call. */
@@ -293,13 +323,14 @@ static void workbook_show_moment(struct workbook *book, double days, char *ret_t
                    gmtime_r(&time_s, &day));
 }
 
-/* Excel stores 1.1 as 1.1000000000000001. Whatever needs more digits to stay the same number keeps them. */
-static void workbook_show_shortest(struct slice written, double number, char *ret_text, size_t bytes) {
+/* Excel stores 1.1 as 1.1000000000000001, and 0.001 as 1E-3. Whatever needs more digits to stay the same number keeps them. */
+static void workbook_show_shortest(const struct workbook *book, struct slice written, double number, char *ret_text,
+                                   size_t bytes) {
     char stored[2 * WORKBOOK_AS_DATE] = "";
     /* Most scores are told apart without printing them: they differ from their first digits by more than a rounding. */
     const double scaled = fabs(number) * pow(10, WORKBOOK_DIGITS - 1 - floor(log10(fabs(number))));
-    if (written.bytes <= WORKBOOK_DIGITS || written.bytes >= sizeof stored ||
-        fabs(scaled - round(scaled)) > scaled * 1e-15)
+    if ((written.bytes <= WORKBOOK_DIGITS && !(book->is_latest && scan_has(written, "e"))) ||
+        written.bytes >= sizeof stored || fabs(scaled - round(scaled)) > scaled * 1e-15)
         return;
     memcpy(stored, written.data, written.bytes);
     (void)snprintf(ret_text, bytes, "%.*g", WORKBOOK_DIGITS, number);
@@ -320,7 +351,7 @@ static struct workbook_text workbook_show_number(struct workbook *book, struct w
     } else if (number == floor(number) && number >= 0 && number < 1e15) {
         (void)snprintf(text, sizeof text, "%0*.0f", book->style < WORKBOOK_AS_DATE ? book->style : 0, number);
     } else if (!book->is_as_stored) {
-        workbook_show_shortest(digits, number, text, sizeof text);
+        workbook_show_shortest(book, digits, number, text, sizeof text);
     }
     workbook_append(book, text, strlen(text));
     if (text[0] == '\0') return written;
@@ -341,7 +372,7 @@ static void workbook_close_cell(struct workbook *book) {
     if (workbook_is_uncomputed(book, text))
         workbook_refuse(
             book, book->cell.row, STATUS_MISSING,
-            "a formula here was never computed; open the workbook in a spreadsheet, recalculate it, and save it");
+            "a formula here was never computed; open the workbook in a spreadsheet, recalculate it (Ctrl+Shift+F9 in LibreOffice), and save it");
     if (text.bytes == 0) return;
     if (book->type == WORKBOOK_SHARED) {
         const uint32_t index = workbook_number(slice_of(book->texts + text.at, text.bytes));
@@ -461,6 +492,7 @@ static enum status workbook_read_part(struct workbook *book, const char *path) {
         workbook_parse(book, stream, part.size);
     book->unpacked += part.size;
     if (stream != NULL) (void)zip_fclose(stream);
+    if (book->status == STATUS_OK) workbook_drop_covered(book);
     return book->status;
 }
 
@@ -617,14 +649,16 @@ static void workbook_close(struct workbook *book) {
     free(book->texts);
     free(book->shared);
     free(book->cells);
+    free(book->ranges);
     free(book);
 }
 
-enum status workbook_read(struct slice file, const char *sheet, bool is_as_stored, char **ret_text, size_t *ret_bytes,
-                          struct blame *ret_blame) {
+enum status workbook_read(struct slice file, const char *sheet, enum reading_release release, char **ret_text,
+                          size_t *ret_bytes, struct blame *ret_blame) {
     struct workbook *book = workbook_open(file, ret_blame);
     if (book == NULL) return STATUS_NOT_FOUND;
-    book->is_as_stored = is_as_stored;
+    book->is_as_stored = release >= RELEASE_0_8;
+    book->is_latest = release == RELEASE_LATEST;
     enum status status = workbook_read_cells(book, sheet);
     if (status == STATUS_OK && book->count > 0) status = workbook_write(book, ret_text, ret_bytes);
     workbook_close(book);

@@ -7,14 +7,14 @@
 
 #include <jansson.h>
 
-#include "reader/tokens.h"
+#include "reader/field/guide.h"
 
 /* Reads the sheet of this name, whatever its case; if it is NULL, the only filled one that is not hidden. The caller frees the text.
- * `is_as_stored` reads its cells as release 0.8.0 did, for a sample that this has drawn.
+ * Its cells are read as `release` did, for a sample that this has drawn.
  * STATUS_NOT_FOUND: it is no workbook. Otherwise STATUS_BAD_FORMAT, STATUS_MISSING, STATUS_TOO_MANY,
  * or STATUS_TOO_LARGE if its parts together, or the table, are larger than TOKENS_BYTES_MAX. */
-enum status workbook_read(struct slice file, const char *sheet, bool is_as_stored, char **ret_text, size_t *ret_bytes,
-                          struct blame *ret_blame) MUST_USE;
+enum status workbook_read(struct slice file, const char *sheet, enum reading_release release, char **ret_text,
+                          size_t *ret_bytes, struct blame *ret_blame) MUST_USE;
 /* The names of its sheets that are not hidden, as a new array; empty if it is no workbook. */
 json_t *workbook_list_sheets(struct slice file);
 

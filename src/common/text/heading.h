@@ -1,9 +1,19 @@
 /* Every library heads a column of predictions in its own way. This is what a **heading** says by itself, before any values or
- * hypotheses are looked at. Private to this room. */
-#ifndef READER_HEADING_H
-#define READER_HEADING_H
+ * hypotheses are looked at. The command and libcredimus share it. */
+#ifndef TEXT_HEADING_H
+#define TEXT_HEADING_H
 
-#include "reader/field/guide.h"
+#include "base/bytes.h"
+
+/* What a model's numbers are. Logits differ from logarithms only where one column stands for two classes. */
+enum score_scale {
+    SCALE_UNKNOWN,
+    SCALE_PROBABILITIES,
+    SCALE_PERCENTAGES,
+    SCALE_COUNTS,
+    SCALE_LOGARITHMS,
+    SCALE_LOGITS
+};
 
 enum heading_kind {
     HEADING_OTHER,

@@ -1,4 +1,4 @@
-#include "reader/guess/heading.h"
+#include "text/heading.h"
 
 #include "text/scan.h"
 #include "text/words.h"
@@ -74,7 +74,9 @@ static struct slice heading_find_mark(struct slice name) {
 
 struct heading heading_of_class(struct slice name) {
     struct heading heading = {.judge = slice_of(name.data, 0), .word = name};
-    const uint8_t *colon = name.bytes > 0 ? memrchr(name.data, ':', name.bytes) : NULL;
+    const uint8_t *colon = NULL;
+    for (size_t at = 0; at < name.bytes; at++)
+        if (name.data[at] == ':') colon = name.data + at;
     if (colon != NULL && !words_are(slice_of(name.data, (size_t)(colon - name.data)), "p|" HEADING_SCORES)) {
         heading.judge.bytes = (size_t)(colon - name.data);
         heading.word = scan_trim(heading_after(name, slice_of(colon, 1)));
