@@ -5,6 +5,8 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
+#include <unistr.h>
+#include <uniwidth.h>
 
 #include "base/bytes.h"
 #include "codec/utf8.h"
@@ -30,64 +32,31 @@ const char *screen_cleaned(const char *text, char *buffer, size_t bytes) {
     return buffer;
 }
 
-static bool is_continuation(char byte) { return ((unsigned char)byte & 0xc0) == 0x80; }
+size_t screen_columns(const char *text) { return (size_t)u8_strwidth((const uint8_t *)text, "UTF-8"); }
 
-/* Decodes one character of valid UTF-8. */
-static uint32_t character_at(const char *at) {
-    unsigned char first = (unsigned char)*at;
-    uint32_t character = first < 0x80   ? first
-                         : first < 0xe0 ? first & 0x1fu
-                         : first < 0xf0 ? first & 0x0fu
-                                        : first & 0x07u;
-    while (is_continuation(*++at)) character = character << 6 | ((unsigned char)*at & 0x3fu);
-    return character;
-}
-
-/* The main Unicode blocks of combining and double-width characters, in ascending order. */
-static size_t columns_of(uint32_t character) {
-    static const struct {
-        uint32_t first, last;
-        size_t columns;
-    } blocks[] = {
-        {0x0300, 0x036f, 0},   {0x0483, 0x0489, 0}, {0x0591, 0x05bd, 0}, {0x0610, 0x061a, 0},   {0x064b, 0x065f, 0},
-        {0x06d6, 0x06dc, 0},   {0x0941, 0x0948, 0}, {0x094d, 0x094d, 0}, {0x0e31, 0x0e31, 0},   {0x0e34, 0x0e3a, 0},
-        {0x0e47, 0x0e4e, 0},   {0x1100, 0x115f, 2}, {0x200b, 0x200f, 0}, {0x20d0, 0x20ff, 0},   {0x2e80, 0x303e, 2},
-        {0x3041, 0xa4cf, 2},   {0xac00, 0xd7a3, 2}, {0xf900, 0xfaff, 2}, {0xfe00, 0xfe0f, 0},   {0xfe20, 0xfe2f, 0},
-        {0xfe30, 0xfe6f, 2},   {0xff00, 0xff60, 2}, {0xffe0, 0xffe6, 2}, {0x1f300, 0x1f64f, 2}, {0x1f900, 0x1f9ff, 2},
-        {0x20000, 0x3fffd, 2},
-    };
-    for (size_t i = 0; i < sizeof blocks / sizeof blocks[0] && blocks[i].first <= character; i++)
-        if (character <= blocks[i].last) return blocks[i].columns;
-    return 1;
-}
-
-size_t screen_columns(const char *text) {
-    size_t columns = 0;
-    for (; *text != '\0'; text++) columns += is_continuation(*text) ? 0 : columns_of(character_at(text));
-    return columns;
+/* Passes one character, and returns its width. */
+static size_t screen_pass_character(const char **text) {
+    ucs4_t character;
+    *text += u8_mbtouc(&character, (const uint8_t *)*text, strnlen(*text, 4));
+    const int columns = uc_width(character, "UTF-8");
+    return columns > 0 ? (size_t)columns : 0;
 }
 
 /* Prints as many whole characters as fit; returns their width. */
 static size_t print_begin(FILE *out, const char *text, size_t columns) {
     size_t shown = 0;
-    for (; *text != '\0'; text++) {
-        if (!is_continuation(*text)) {
-            size_t wide = columns_of(character_at(text));
-            if (shown + wide > columns) break;
-            shown += wide;
-        }
-        (void)fputc(*text, out);
+    for (const char *next = text; *text != '\0'; text = next) {
+        const size_t wide = screen_pass_character(&next);
+        if (shown + wide > columns) break;
+        shown += wide;
+        (void)fwrite(text, 1, (size_t)(next - text), out);
     }
     return shown;
 }
 
 /* The start of the longest suffix that fits in the given columns. */
 static const char *end_of(const char *text, size_t columns) {
-    size_t left = screen_columns(text);
-    while (*text != '\0' && (left > columns || is_continuation(*text))) {
-        if (!is_continuation(*text)) left -= columns_of(character_at(text));
-        text++;
-    }
+    for (size_t left = screen_columns(text); *text != '\0' && left > columns;) left -= screen_pass_character(&text);
     return text;
 }
 

@@ -54,6 +54,8 @@ static void columns_of_any_script_are_those_of_a_terminal(void **state) {
     assert_int_equal(screen_columns("\ud55c"), 2);
     assert_int_equal(screen_columns("e\u0301"), 1);
     assert_int_equal(screen_columns("\U0001f600"), 2);
+    assert_int_equal(screen_columns("\U0001f680\u2705"), 4);
+    assert_int_equal(screen_columns("\u0b95\u0bcd"), 1);
 }
 
 static const char *fitted(const char *text, size_t columns) {
