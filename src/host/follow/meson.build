@@ -1,4 +1,4 @@
-follow_deps = [verifier_dep, publish_dep, client_dep, confine_dep, libuv]
+follow_deps = [verifier_dep, publish_dep, client_dep, confine_dep, libuv, microhttpd]
 follow_lib = static_library('follow',
   'copy.c', 'fetcher.c', 'fetching.c', 'follower.c', 'head.c', 'journal.c', 'mirror.c', 'outlets.c', 'source.c', 'turns.c',
   'vitals.c', 'overlay.c', 'own_copy.c', 'own_feed.c', 'memory.c', 'canvass.c',

@@ -1,12 +1,15 @@
 #include "follow/vitals.h"
 
 #include <inttypes.h>
+#include <microhttpd.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "base/num.h"
 #include "follow/host_clock.h"
+#include "home/listen.h"
 #include "text/stream.h"
 
 /* The text. */
@@ -112,121 +115,86 @@ char *vitals_text(const struct list_follower *follower, bool has_age, size_t *re
 
 /* The port. */
 
-/* A further caller takes the place of the oldest. */
-enum { VITALS_CALLERS_MAX = 8, VITALS_REQUEST_BYTES_MAX = 65536 };
-
-struct vitals_caller {
-    uv_tcp_t socket;
-    struct vitals_port *port;
-    uint32_t place;
-    size_t heard;
-    uv_write_t write;
-    uv_shutdown_t shutdown;
-    char head[160];
-    char *text;
-    char unread[1024];
-};
+/* One machine can't take every connection. */
+enum { VITALS_CONNECTIONS_MAX = 64, VITALS_CONNECTIONS_EACH_MAX = 16, VITALS_IDLE_S = 5 };
 
 struct vitals_port {
-    uv_tcp_t socket;
+    struct MHD_Daemon *daemon;
     const struct list_follower *follower;
-    struct vitals_caller *callers[VITALS_CALLERS_MAX];
-    uint32_t next;
+    uv_poll_t poll;
+    uv_timer_t timer;
 };
 
-static void vitals_on_caller_closed(uv_handle_t *handle) {
-    struct vitals_caller *caller = handle->data;
-    free(caller->text);
-    free(caller);
-}
-
-static void vitals_hang_up(struct vitals_caller *caller) {
-    if (caller == NULL) return;
-    caller->port->callers[caller->place] = NULL;
-    uv_close((uv_handle_t *)&caller->socket, vitals_on_caller_closed);
-}
-
-static void vitals_answer(struct vitals_caller *caller) {
+static enum MHD_Result vitals_on_request(void *port, struct MHD_Connection *connection, const char *path,
+                                         const char *method, const char *version, const char *body,
+                                         size_t *body_bytes, void **state) {
     size_t bytes;
-    caller->text = vitals_text(caller->port->follower, true, &bytes);
-    int head_bytes = snprintf(
-        caller->head, sizeof caller->head,
-        "HTTP/1.1 200 OK\r\nContent-Type: text/plain; version=0.0.4\r\nContent-Length: %zu\r\nConnection: close\r\n\r\n",
-        bytes);
-    const uv_buf_t parts[] = {uv_buf_init(caller->head, (unsigned)head_bytes),
-                              uv_buf_init(caller->text, (unsigned)bytes)};
-    uv_stream_t *stream = (uv_stream_t *)&caller->socket;
-    if (uv_write(&caller->write, stream, parts, 2, NULL) != 0 || uv_shutdown(&caller->shutdown, stream, NULL) != 0)
-        vitals_hang_up(caller);
+    (void)path, (void)method, (void)version, (void)body, (void)state;
+    *body_bytes = 0;
+    char *text = vitals_text(((struct vitals_port *)port)->follower, true, &bytes);
+    struct MHD_Response *response = MHD_create_response_from_buffer(bytes, text, MHD_RESPMEM_MUST_FREE);
+    CHECK(response != NULL);
+    (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, "text/plain; version=0.0.4");
+    const enum MHD_Result result = MHD_queue_response(connection, MHD_HTTP_OK, response);
+    MHD_destroy_response(response);
+    return result;
 }
 
-static void vitals_give_buffer(uv_handle_t *handle, size_t wanted, uv_buf_t *ret_buffer) {
-    struct vitals_caller *caller = handle->data;
-    (void)wanted;
-    *ret_buffer = uv_buf_init(caller->unread, sizeof caller->unread);
+/* Before libuv 1.45, a timer of 0 that starts itself again keeps the loop from polling. */
+static void vitals_serve(uv_timer_t *timer) {
+    const struct vitals_port *port = timer->data;
+    MHD_UNSIGNED_LONG_LONG wait_ms;
+    (void)MHD_run(port->daemon);
+    if (MHD_get_timeout(port->daemon, &wait_ms) == MHD_YES) (void)uv_timer_start(timer, vitals_serve, wait_ms + 1, 0);
 }
 
-/* Closing with unread bytes would reset the connection, so the caller closes first. */
-static void vitals_on_read(uv_stream_t *stream, ssize_t bytes, const uv_buf_t *buffer) {
-    struct vitals_caller *caller = stream->data;
-    (void)buffer;
-    caller->heard += bytes > 0 ? (size_t)bytes : 0;
-    if (bytes < 0 || caller->heard > VITALS_REQUEST_BYTES_MAX)
-        vitals_hang_up(caller);
-    else if (bytes > 0 && caller->text == NULL)
-        vitals_answer(caller);
-}
-
-static void vitals_on_caller(uv_stream_t *socket, int error) {
-    struct vitals_port *port = socket->data;
-    if (error != 0) return;
-    struct vitals_caller *caller = calloc(1, sizeof *caller);
-    CHECK(caller != NULL);
-    caller->port = port;
-    caller->place = port->next++ % VITALS_CALLERS_MAX;
-    vitals_hang_up(port->callers[caller->place]);
-    port->callers[caller->place] = caller;
-    MUST(uv_tcp_init(socket->loop, &caller->socket));
-    caller->socket.data = caller;
-    if (uv_accept(socket, (uv_stream_t *)&caller->socket) != 0 ||
-        uv_read_start((uv_stream_t *)&caller->socket, vitals_give_buffer, vitals_on_read) != 0)
-        vitals_hang_up(caller);
+static void vitals_on_readable(uv_poll_t *poll, int status, int events) {
+    (void)status, (void)events;
+    vitals_serve(&((struct vitals_port *)poll->data)->timer);
 }
 
 enum status vitals_listen(uv_loop_t *loop, const char *address, const struct list_follower *follower,
                           struct vitals_port **ret_port, struct config_detail *ret_detail) {
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t number;
-    union {
-        struct sockaddr any;
-        struct sockaddr_in v4;
-        struct sockaddr_in6 v6;
-    } place;
+    struct sockaddr_in v4;
+    struct sockaddr_in6 v6;
+    int listener;
     if (config_address_split(address, host, &number) != STATUS_OK ||
-        (uv_ip4_addr(host, number, &place.v4) != 0 && uv_ip6_addr(host, number, &place.v6) != 0)) {
+        (uv_ip4_addr(host, number, &v4) != 0 && uv_ip6_addr(host, number, &v6) != 0)) {
         config_detail_set(ret_detail, "--metrics takes an IP address and a port, like 127.0.0.1:9101, not \"%s\"",
                           address);
         return STATUS_USAGE;
     }
+    if (listen_open(host, number, &listener, &number, ret_detail->text, sizeof ret_detail->text) != STATUS_OK)
+        return STATUS_UNAVAILABLE;
     struct vitals_port *port = calloc(1, sizeof *port);
     CHECK(port != NULL);
     port->follower = follower;
-    MUST(uv_tcp_init(loop, &port->socket));
-    port->socket.data = port;
-    int error = uv_tcp_bind(&port->socket, &place.any, 0);
-    if (error == 0) error = uv_listen((uv_stream_t *)&port->socket, VITALS_CALLERS_MAX, vitals_on_caller);
-    if (error == 0) {
-        *ret_port = port;
-        return STATUS_OK;
+    port->daemon = MHD_start_daemon(MHD_USE_EPOLL, 0, NULL, NULL, vitals_on_request, port, MHD_OPTION_LISTEN_SOCKET,
+                                    listener, MHD_OPTION_CONNECTION_LIMIT, (unsigned)VITALS_CONNECTIONS_MAX,
+                                    MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)VITALS_CONNECTIONS_EACH_MAX,
+                                    MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)VITALS_IDLE_S, MHD_OPTION_END);
+    if (port->daemon == NULL) {
+        (void)close(listener);
+        free(port);
+        return config_refuse(ret_detail, STATUS_UNAVAILABLE, "the server for metrics can't be started");
     }
-    config_detail_set(ret_detail, "can't listen on %s: %s", address, uv_strerror(error));
-    vitals_close(port);
-    return STATUS_UNAVAILABLE;
+    MUST(uv_timer_init(loop, &port->timer));
+    MUST(uv_poll_init(loop, &port->poll, MHD_get_daemon_info(port->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd));
+    port->poll.data = port->timer.data = *ret_port = port;
+    MUST(uv_poll_start(&port->poll, UV_READABLE, vitals_on_readable));
+    return STATUS_OK;
 }
 
-static void vitals_on_closed(uv_handle_t *handle) { free(handle->data); }
+static void vitals_on_timer_closed(uv_handle_t *handle) { free(handle->data); }
+
+static void vitals_on_poll_closed(uv_handle_t *handle) {
+    uv_close((uv_handle_t *)&((struct vitals_port *)handle->data)->timer, vitals_on_timer_closed);
+}
 
 void vitals_close(struct vitals_port *port) {
-    for (uint32_t i = 0; i < VITALS_CALLERS_MAX; i++) vitals_hang_up(port->callers[i]);
-    uv_close((uv_handle_t *)&port->socket, vitals_on_closed);
+    (void)uv_timer_stop(&port->timer);
+    uv_close((uv_handle_t *)&port->poll, vitals_on_poll_closed);
+    MHD_stop_daemon(port->daemon);
 }

@@ -1,5 +1,5 @@
 /* A follower that has lost its sources goes on blocking, so nobody would notice. Its **vitals** are metrics in the text format of
- * Prometheus (credimus-follow(1)), for a file or a port. The port gives them to whoever sends anything, and parses nothing. */
+ * Prometheus (credimus-follow(1)), for a file or a port. The port answers every request with them. */
 #ifndef FOLLOW_VITALS_H
 #define FOLLOW_VITALS_H
 
