@@ -190,9 +190,8 @@ static void source_recall(struct source_change *change, const struct own_page_su
 }
 
 static void source_compare_held(struct source_change *change, const struct own_page_subject *held,
-                                const struct own_page_report *report) {
+                                const struct own_page_report *report, const struct claim *claim) {
     struct slice text = held->subject;
-    const struct claim *claim = change->claims.count > 0 ? claims_find(&change->claims, text) : NULL;
     bool is_ending = source_is_ending(&change->convert->destination, report, change->now_s);
     change->held += !is_ending;
     if (claim != NULL) {
@@ -213,14 +212,16 @@ static void source_compare_held(struct source_change *change, const struct own_p
 
 static void source_compare_page(void *context, const struct own_page *page) {
     struct source_change *change = context;
-    for (size_t from = 0; from < page->count; from += CLAIMS_FORESEE_MAX) {
-        struct slice subjects[CLAIMS_FORESEE_MAX];
+    for (size_t from = 0; from < page->count; from += DICTIONARY_BATCH_MAX) {
+        struct slice subjects[DICTIONARY_BATCH_MAX];
+        const struct claim *claims[DICTIONARY_BATCH_MAX];
         const struct own_page_subject *held = &page->subjects[from];
-        size_t count = num_min_size(page->count - from, CLAIMS_FORESEE_MAX);
+        size_t count = num_min_size(page->count - from, DICTIONARY_BATCH_MAX);
         for (size_t i = 0; i < count; i++) subjects[i] = held[i].subject;
-        if (change->claims.count > 0) claims_foresee(&change->claims, subjects, count);
+        claims_find_all(&change->claims, subjects, count, claims);
         for (size_t i = 0; i < count; i++)
-            if (held[i].from < held[i].to) source_compare_held(change, &held[i], &page->reports[held[i].from]);
+            if (held[i].from < held[i].to)
+                source_compare_held(change, &held[i], &page->reports[held[i].from], claims[i]);
     }
 }
 

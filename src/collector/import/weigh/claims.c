@@ -2,55 +2,33 @@
 #include "import/weigh/claims.h"
 
 #include <stdlib.h>
-#include <sys/random.h>
 
 #include "base/check.h"
 #include "base/num.h"
 
-/* Seeded, so that a publisher can't write a list whose subjects collide. */
-static uint32_t claims_hash(uint64_t seed, struct slice text) {
-    uint64_t hash = seed + text.bytes;
-    for (size_t at = 0; at < text.bytes; at += sizeof hash) {
-        uint64_t word = 0;
-        memcpy(&word, text.data + at, num_min_size(sizeof word, text.bytes - at));
-        uint128 product = (uint128)(hash ^ word) * UINT64_C(0x9e3779b97f4a7c15);
-        hash = (uint64_t)product ^ (uint64_t)(product >> 64);
-    }
-    return (uint32_t)(hash ^ hash >> 32);
-}
-
-/* A slot holds a claim's index plus one, or 0. At most half are used. */
-static uint32_t *claims_slot(const struct claims *claims, struct slice subject) {
-    for (uint32_t at = claims_hash(claims->seed, subject);; at++) {
-        uint32_t *slot = &claims->slots[at & claims->mask];
-        if (*slot == 0 || slice_equal(claims->list[*slot - 1].subject, subject)) return slot;
+void claims_find_all(const struct claims *claims, const struct slice *subjects, size_t count,
+                     const struct claim **ret_claims) {
+    const struct dictionary_entry *places[DICTIONARY_BATCH_MAX];
+    dictionary_find_all(&claims->places, subjects, count, places);
+    for (size_t i = 0; i < count; i++) {
+        ret_claims[i] = places[i] != NULL ? &claims->list[places[i]->value - 1] : NULL;
+        __builtin_prefetch(ret_claims[i]);
     }
 }
 
 const struct claim *claims_find(const struct claims *claims, struct slice subject) {
-    uint32_t slot = *claims_slot(claims, subject);
-    return slot > 0 ? &claims->list[slot - 1] : NULL;
-}
-
-void claims_foresee(const struct claims *claims, const struct slice *subjects, size_t count) {
-    const uint32_t *slots[CLAIMS_FORESEE_MAX];
-    CHECK(count <= CLAIMS_FORESEE_MAX);
-    for (size_t i = 0; i < count; i++) {
-        slots[i] = &claims->slots[claims_hash(claims->seed, subjects[i]) & claims->mask];
-        __builtin_prefetch(slots[i]);
-    }
-    for (size_t i = 0; i < count; i++)
-        if (*slots[i] > 0) __builtin_prefetch(&claims->list[*slots[i] - 1]);
-    for (size_t i = 0; i < count; i++)
-        if (*slots[i] > 0) __builtin_prefetch(claims->list[*slots[i] - 1].subject.data);
+    const struct claim *claim;
+    claims_find_all(claims, &subject, 1, &claim);
+    return claim;
 }
 
 static void claims_add(void *context, const struct claim *claim) {
     struct claims *claims = context;
-    uint32_t *slot = claims_slot(claims, claim->subject);
-    if (*slot != 0) return;
+    struct dictionary_entry *place;
+    dictionary_enter(&claims->places, &claim->subject, 1, &place);
+    if (place->value != 0) return;
     claims->list[claims->count++] = *claim;
-    *slot = claims->count;
+    place->value = claims->count;
 }
 
 static void claims_pass(const struct claim_taker *taker, struct claim claim) {
@@ -131,13 +109,8 @@ enum status claims_each(const struct reports *reports, const struct model *model
 
 enum status claims_of(const struct reports *reports, const struct model *model, struct claims *ret_claims,
                       struct blame *ret_blame) {
-    uint32_t slots = 2;
-    while (slots < 2 * reports->count) slots *= 2;
-    *ret_claims = (struct claims){.list = calloc(reports->count + 1, sizeof *ret_claims->list),
-                                  .slots = calloc(slots, sizeof *ret_claims->slots),
-                                  .mask = slots - 1};
-    CHECK(ret_claims->list != NULL && ret_claims->slots != NULL);
-    MUST(getentropy(&ret_claims->seed, sizeof ret_claims->seed));
+    *ret_claims = (struct claims){.list = calloc(reports->count + 1, sizeof *ret_claims->list)};
+    CHECK(ret_claims->list != NULL);
     struct claim_taker taker = {.take = claims_add, .context = ret_claims};
     TRY(claims_each(reports, model, &taker, ret_blame));
     ret_claims->unexplained = taker.unexplained;
@@ -146,6 +119,6 @@ enum status claims_of(const struct reports *reports, const struct model *model, 
 
 void claims_free(struct claims *claims) {
     free(claims->list);
-    free(claims->slots);
+    dictionary_free(&claims->places);
     *claims = (struct claims){0};
 }

@@ -3,6 +3,7 @@
 #define IMPORT_CLAIMS_H
 
 #include "import/weigh/model.h"
+#include "text/dictionary.h"
 #include "wire/lists/cover.h"
 
 struct claim {
@@ -19,11 +20,8 @@ struct claim {
 struct claims {
     struct claim *list; /* the same file gives the same order */
     uint32_t count;
-    uint32_t unexplained; /* reports about an id that the file doesn't define */
-    /* Private: an index by subject. */
-    uint32_t *slots;
-    uint32_t mask;
-    uint64_t seed;
+    uint32_t unexplained;     /* reports about an id that the file doesn't define */
+    struct dictionary places; /* private: a claim's index plus one */
 };
 
 /* The model has two hypotheses. Subjects are borrowed from the reports. Fails as model_weigh does. Always call
@@ -32,9 +30,9 @@ enum status claims_of(const struct reports *reports, const struct model *model, 
                       struct blame *ret_blame) MUST_USE;
 /* NULL if there is none. */
 const struct claim *claims_find(const struct claims *claims, struct slice subject);
-/* Fetches what claims_find will read for these into the cache, side by side, so that the misses overlap. */
-enum { CLAIMS_FORESEE_MAX = 32 };
-void claims_foresee(const struct claims *claims, const struct slice *subjects, size_t count);
+/* The same for up to DICTIONARY_BATCH_MAX subjects, whose cache misses overlap. */
+void claims_find_all(const struct claims *claims, const struct slice *subjects, size_t count,
+                     const struct claim **ret_claims);
 void claims_free(struct claims *claims);
 
 struct claim_taker {

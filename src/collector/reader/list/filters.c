@@ -1,8 +1,5 @@
 #include "reader/list/filters.h"
 
-#include <sys/random.h>
-
-#include "crypto/short_hash.h"
 #include "text/array.h"
 #include "text/scan.h"
 
@@ -23,7 +20,6 @@ enum {
 /* Effects are sets of bits here. */
 struct filter_subject {
     struct report_text text;
-    uint32_t hash;
     uint16_t rules[REACHES];
     uint16_t switched_off[REACHES];
     uint16_t barred; /* effects that don't reach the names below it, from here or from further up */
@@ -34,46 +30,24 @@ struct filter_subject {
 
 /* The table. */
 
-static uint32_t *filters_slot(const struct filters *filters, struct slice text, uint32_t hash) {
-    for (uint32_t at = hash;; at++) {
-        uint32_t *slot = &filters->slots[at & filters->mask];
-        if (*slot == 0) return slot;
-        const struct filter_subject *subject = &filters->subjects[*slot - 1];
-        if (subject->hash == hash && slice_equal(reports_text(filters->reports, subject->text), text)) return slot;
-    }
-}
-
 static struct filter_subject *filters_find(const struct filters *filters, struct slice text) {
-    uint32_t slot = filters->count > 0 ? *filters_slot(filters, text, (uint32_t)short_hash(&filters->key, text)) : 0;
-    return slot > 0 ? &filters->subjects[slot - 1] : NULL;
-}
-
-static void filters_grow(struct filters *filters) {
-    if (filters->slots == NULL) MUST(getentropy(filters->key.bytes, sizeof filters->key.bytes));
-    free(filters->slots);
-    filters->mask = 4 * filters->mask + 3;
-    filters->slots = calloc((size_t)filters->mask + 1, sizeof *filters->slots);
-    CHECK(filters->slots != NULL);
-    for (uint32_t i = 0; i < filters->count; i++) {
-        const struct filter_subject *subject = &filters->subjects[i];
-        *filters_slot(filters, reports_text(filters->reports, subject->text), subject->hash) = i + 1;
-    }
+    const struct dictionary_entry *place = dictionary_find(&filters->places, text);
+    return place != NULL && place->value > 0 ? &filters->subjects[place->value - 1] : NULL;
 }
 
 /* The result is valid until the next call. */
 static enum status filters_enter(struct filters *filters, struct report_text text,
                                  struct filter_subject **ret_subject) {
-    if (2 * filters->count >= filters->mask) filters_grow(filters);
-    struct slice bytes = reports_text(filters->reports, text);
-    uint32_t hash = (uint32_t)short_hash(&filters->key, bytes);
-    uint32_t *slot = filters_slot(filters, bytes, hash);
-    if (*slot == 0) {
+    const struct slice bytes = reports_text(filters->reports, text);
+    struct dictionary_entry *place;
+    dictionary_enter(&filters->places, &bytes, 1, &place);
+    if (place->value == 0) {
         if (filters->count == FILTERS_SUBJECTS_MAX) return STATUS_TOO_MANY;
         filters->subjects = array_extended(filters->subjects, filters->count, sizeof *filters->subjects);
-        filters->subjects[filters->count] = (struct filter_subject){.text = text, .hash = hash};
-        *slot = ++filters->count;
+        filters->subjects[filters->count] = (struct filter_subject){.text = text};
+        place->value = ++filters->count;
     }
-    *ret_subject = &filters->subjects[*slot - 1];
+    *ret_subject = &filters->subjects[place->value - 1];
     return STATUS_OK;
 }
 
@@ -107,7 +81,7 @@ bool filters_have(const struct filters *filters, struct slice name, enum line_ef
 
 void filters_free(struct filters *filters) {
     free(filters->subjects);
-    free(filters->slots);
+    dictionary_free(&filters->places);
     free(filters->patterns);
 }
 

@@ -8,6 +8,7 @@
 #define READER_FILTERS_H
 
 #include "reader/report.h"
+#include "text/dictionary.h"
 
 /* What a line does with the subjects that it names. Those that list come first. */
 enum line_effect {
@@ -45,9 +46,7 @@ struct filters {
     struct reports *reports; /* has the texts */
     struct filter_subject *subjects;
     uint32_t count;
-    uint32_t *slots; /* a subject's index plus one, or 0; at most half are used */
-    uint32_t mask;
-    struct hash key;
+    struct dictionary places; /* a subject's index plus one */
     struct filter_pattern *patterns;
     uint32_t patterns_count;
     uint32_t effects; /* a bit for each that occurs */
