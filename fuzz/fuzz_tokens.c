@@ -10,11 +10,8 @@ static enum status walk(struct tokens *tokens) {
     return STATUS_OK;
 }
 
-/* The other one knows neither marks nor UTF-16, and takes a NUL byte for the end of the text. */
-static bool is_plain(const uint8_t *data, size_t bytes) {
-    bool has_mark = bytes > 0 && (data[0] == 0xef || data[0] == 0xfe || data[0] == 0xff);
-    return !has_mark && (bytes == 0 || memchr(data, 0, bytes) == NULL);
-}
+/* The other one takes a NUL byte for the end of the text. */
+static bool is_plain(const uint8_t *data, size_t bytes) { return bytes == 0 || memchr(data, 0, bytes) == NULL; }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static struct tokens tokens;

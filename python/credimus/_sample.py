@@ -2,6 +2,7 @@
 
 import csv
 import io
+import json
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import KW_ONLY, InitVar, dataclass
@@ -179,7 +180,7 @@ def _rows(path: FilePath, shown: Collection[str] = ()) -> list[list[str]]:
     data = as_csv(data, path) if data.startswith(b"PK\3\4") else data
     csv.field_size_limit(max(csv.field_size_limit(), len(data)))  # a shown text can be long
     try:
-        text = data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
+        text = data.decode(json.detect_encoding(data))
         lines = io.StringIO(text, newline=None).readlines()
         for first, separator in ((i, it) for i in range(min(len(lines), _TITLES_MAX)) for it in ",;\t|"):
             header = [name.strip(' \n"\xa0').lower() for name in lines[first].split(separator)]

@@ -25,4 +25,4 @@ import('pkgconfig').generate(
   name: 'credimus-client', filebase: 'credimus-client', version: meson.project_version(),
   description: 'Ask a Credimus group, report evidence, and get verified verdicts',
   libraries: ['-L${libdir}', '-lcredimus-client'], requires: 'credimus >= ' + meson.project_version(),
-  libraries_private: '-pthread', requires_private: ['libcurl', 'jansson'])
+  libraries_private: ['-pthread', '-lunistring'], requires_private: ['libcurl', 'jansson'])

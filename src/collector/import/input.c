@@ -131,6 +131,7 @@ static enum status input_read(struct importer *importer, const char *path, struc
     if (input->is_workbook) {
         free(input->text);
         input->text = sheet;
+        status = unpack_encoding(&input->text, &input->bytes, &blame);
     }
     if (status == STATUS_NOT_FOUND) status = unpack_text(&input->text, &input->bytes, &blame);
     return status == STATUS_OK ? STATUS_OK : input_refuse(importer, input->name, status, &blame, "");

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "codec/utf8.h"
 #include "import/jury/layout_notes.h"
 #include "reader/evidence/logs.h"
 #include "reader/sniff.h"
@@ -75,6 +76,10 @@ static bool pipe_is_by_lines(struct slice text) {
                                        pipe_stands_alone(scan_before(scan_trim(text), "\n")));
 }
 
+static void pipe_drop(struct input *input, size_t bytes) {
+    if (bytes > 0) memmove(input->text, input->text + bytes, input->bytes -= bytes);
+}
+
 enum status pipe_load(struct importer *importer, struct input *ret_input, bool *ret_is_open) {
     struct stat about;
     uint64_t first_us = 0;
@@ -85,6 +90,7 @@ enum status pipe_load(struct importer *importer, struct input *ret_input, bool *
         status = pipe_read(importer, ret_input, PIPE_PAUSE_MS);
         if (first_us == 0 && scan_trim(pipe_lines(ret_input)).bytes > 0) first_us = pipe_clock_us(CLOCK_MONOTONIC);
     }
+    pipe_drop(ret_input, ret_input->bytes - utf8_unmarked(slice_of(ret_input->text, ret_input->bytes)).bytes);
     *ret_is_open = status == STATUS_OK && first_us > 0 && pipe_is_by_lines(pipe_lines(ret_input));
     if (status != STATUS_OK && status != STATUS_NOT_FOUND) return status;
     return *ret_is_open ? STATUS_OK : input_load_rest(importer, ret_input);
@@ -129,10 +135,6 @@ static enum status pipe_convert(struct pipe_follower *follower, struct slice lin
     before.notes.further = reading->notes.further;
     *reading = before;
     return status;
-}
-
-static void pipe_drop(struct input *input, size_t bytes) {
-    if (bytes > 0) memmove(input->text, input->text + bytes, input->bytes -= bytes);
 }
 
 /* A table is tried as a whole until it has a row, and is refused as a file would be. A subscriber's first message may be

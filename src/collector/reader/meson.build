@@ -1,4 +1,4 @@
-reader_deps = [subject_dep, belief_dep, zlib, libzip, expat, compiler.find_library('m', required: false)]
+reader_deps = [subject_dep, belief_dep, home_dep, zlib, libzip, expat, compiler.find_library('m', required: false)]
 reader_lib = static_library('reader',
   'echo.c', 'exchange.c', 'report.c', 'sniff.c', 'tokens.c', 'unpack.c',
   'evidence/base_rates.c', 'evidence/evidence_file.c', 'evidence/evidence_row.c', 'evidence/influx.c',

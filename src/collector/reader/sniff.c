@@ -45,10 +45,8 @@ static enum sniffed look_at_keys(struct tokens *tokens) {
     return pending == SNIFFED_MISP ? pending : has_others ? SNIFFED_JSON : empty;
 }
 
-/* Text in UTF-16 has NULs too, but begins with a mark. */
 static bool sniff_is_binary(struct slice text) {
     size_t controls = 0;
-    if (scan_prefix(&text, "\xff\xfe") || scan_prefix(&text, "\xfe\xff")) return false;
     for (size_t i = 0; i < text.bytes; i++) controls += text.data[i] > 0 && text.data[i] < '\t';
     return controls > 2 + text.bytes / 256 || scan_prefix(&text, "%PDF-");
 }
@@ -98,10 +96,7 @@ enum sniffed sniff_format(struct slice beginning) {
     if (scan_prefix(&rest, "\x93NUMPY")) return SNIFFED_NUMPY;
     if (sniff_is_binary(rest)) return SNIFFED_BINARY;
     size_t at = 0;
-    /* Marks, blanks, and the zeros of UTF-16. */
-    while (at < rest.bytes &&
-           (rest.data[at] <= ' ' || rest.data[at] >= 0xef || rest.data[at] == 0xbb || rest.data[at] == 0xbf))
-        at++;
+    while (at < rest.bytes && rest.data[at] <= ' ') at++;
     /* Skip comments and Markdown fences. What follows decides the format, and its reader will refuse them. */
     while (at < rest.bytes && strchr("`#/", rest.data[at]) != NULL) {
         const uint8_t *newline = memchr(rest.data + at, '\n', rest.bytes - at);

@@ -5,6 +5,8 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "base/num.h"
+#include "codec/json_scalar.h"
 #include "codec/utf8.h"
 #include "text/shown.h"
 
@@ -13,8 +15,8 @@ enum { NUMBER_BYTES_MAX = 128, NOTHING = -1 };
 
 void tokens_init(struct tokens *tokens, struct slice text) {
     memset(tokens, 0, sizeof *tokens);
-    tokens->bytes = text.bytes;
-    tokens->rest = reader_of(text);
+    tokens->at = text.data;
+    tokens->end = text.bytes > 0 ? text.data + text.bytes : text.data;
     tokens->line = 1;
     tokens->line_now = 1;
 }
@@ -74,246 +76,89 @@ static enum status blame_byte(struct tokens *tokens, int byte, const char *expec
 
 /* Bytes. */
 
-static enum status tokens_refill(struct tokens *tokens) {
-    struct writer writer = writer_of(tokens->buffer, sizeof tokens->buffer);
-    enum status status = encoding_decode(&tokens->encoding, &tokens->rest, &writer);
-    /* What comes before half a character is read first. */
-    if (status != STATUS_OK && writer.bytes == 0)
-        return blame_here(tokens, status, "the text is neither UTF-8 nor UTF-16");
-    if (tokens->bytes - tokens->rest.bytes > TOKENS_BYTES_MAX)
-        return blame_here(tokens, STATUS_TOO_LARGE, "larger than 256 MiB; split it");
-    tokens->at = 0;
-    tokens->filled = writer.bytes;
-    return STATUS_OK;
-}
-
 /* The next byte, without consuming it; NOTHING at the end. */
-static enum status tokens_peek_byte(struct tokens *tokens, int *ret_byte) {
-    if (tokens->at == tokens->filled && tokens->rest.bytes > 0) TRY(tokens_refill(tokens));
-    *ret_byte = tokens->at == tokens->filled ? NOTHING : tokens->buffer[tokens->at];
-    return STATUS_OK;
-}
+static int tokens_peek(const struct tokens *tokens) { return tokens->at < tokens->end ? *tokens->at : NOTHING; }
 
-static enum status tokens_take_byte(struct tokens *tokens, int *ret_byte) {
-    TRY(tokens_peek_byte(tokens, ret_byte));
-    if (*ret_byte == NOTHING) return STATUS_OK;
-    tokens->at++;
-    if (*ret_byte == '\n') tokens->line_now++;
-    return STATUS_OK;
-}
-
-static enum status tokens_skip_space(struct tokens *tokens, int *ret_byte) {
-    int byte = NOTHING;
-    for (;;) {
-        TRY(tokens_peek_byte(tokens, &byte));
-        if (byte != ' ' && byte != '\n' && byte != '\r' && byte != '\t') break;
-        tokens->at++;
-        if (byte == '\n') tokens->line_now++;
+static int tokens_skip_space(struct tokens *tokens) {
+    for (;; tokens->at++) {
+        const int byte = tokens_peek(tokens);
+        if (byte != ' ' && byte != '\n' && byte != '\r' && byte != '\t') return byte;
+        tokens->line_now += byte == '\n';
     }
-    *ret_byte = byte;
-    return STATUS_OK;
 }
 
 /* Texts. */
 
-static void begin_text(struct tokens *tokens) {
+/* Stores as much as fits, but a character whole or not at all. A key's hash (FNV-1a) covers all of it. Equal keys always have equal
+ * hashes; a crafted collision only gets its own file refused. */
+static void tokens_keep(struct tokens *tokens, struct slice piece, bool is_key) {
+    for (size_t i = 0; is_key && i < piece.bytes; i++)
+        tokens->text_hash = (tokens->text_hash ^ piece.data[i]) * UINT64_C(0x100000001b3);
+    size_t bytes = tokens->text_cut ? 0 : num_min_size(piece.bytes, sizeof tokens->text - 1 - tokens->text_bytes);
+    if (bytes < piece.bytes) {
+        tokens->text_cut = true;
+        if (piece.data[0] >= 0x80) bytes = 0;
+    }
+    memcpy(tokens->text + tokens->text_bytes, piece.data, bytes);
+    tokens->text_bytes += bytes;
+    tokens->text[tokens->text_bytes] = '\0';
+}
+
+static enum status tokens_take_character(struct tokens *tokens, bool is_key) {
+    static const char *const flaws[] = {[JSON_CONTROL] = "a control character or line break in a string",
+                                        [JSON_NUL] = "\\u0000 in a string",
+                                        [JSON_UNPAIRED] = "an unpaired surrogate in a \\u escape",
+                                        [JSON_NOT_UTF8] = "a string is not UTF-8",
+                                        [JSON_BAD_ESCAPE] = "one of \"\\/bfnrtu after a backslash was",
+                                        [JSON_BAD_HEX] = "a hexadecimal digit of \\u was"};
+    struct json_character character;
+    tokens->line_now += *tokens->at == '\n';
+    const enum json_flaw flaw = json_take_character(&tokens->at, tokens->end, &character);
+    if (flaw >= JSON_BAD_ESCAPE) return blame_byte(tokens, tokens_peek(tokens), flaws[flaw]);
+    if (flaw != JSON_SOUND && !tokens->is_lenient) return blame_here(tokens, STATUS_BAD_FORMAT, flaws[flaw]);
+    tokens_keep(tokens, flaw == JSON_SOUND ? slice_of(character.data, character.bytes) : slice_of_text("\ufffd"),
+                is_key);
+    return STATUS_OK;
+}
+
+/* From the opening quote on. */
+static enum status tokens_take_text(struct tokens *tokens, bool is_key) {
+    tokens->at++;
     tokens->text_bytes = 0;
     tokens->text_cut = false;
     tokens->text_hash = UINT64_C(0xcbf29ce484222325);
-}
-
-/* Stores a whole character or none of it, and hashes it (FNV-1a). Equal keys always have equal hashes; a crafted
- * collision only gets its own file refused. */
-static void tokens_keep_character(struct tokens *tokens, const uint8_t *data, size_t bytes) {
-    for (size_t i = 0; i < bytes; i++) tokens->text_hash = (tokens->text_hash ^ data[i]) * UINT64_C(0x100000001b3);
-    if (tokens->text_cut || tokens->text_bytes + bytes >= sizeof tokens->text) {
-        tokens->text_cut = true;
-        return;
-    }
-    memcpy(tokens->text + tokens->text_bytes, data, bytes);
-    tokens->text_bytes += bytes;
-}
-
-static enum status tokens_take_hex(struct tokens *tokens, uint32_t *ret_value) {
-    uint32_t value = 0;
-    for (int i = 0; i < 4; i++) {
-        int byte = NOTHING;
-        TRY(tokens_take_byte(tokens, &byte));
-        uint32_t digit = byte >= '0' && byte <= '9'   ? (uint32_t)byte - '0'
-                         : byte >= 'a' && byte <= 'f' ? (uint32_t)byte - 'a' + 10
-                         : byte >= 'A' && byte <= 'F' ? (uint32_t)byte - 'A' + 10
-                                                      : 16;
-        if (digit == 16) return blame_byte(tokens, byte, "a hexadecimal digit of \\u was");
-        value = value << 4 | digit;
-    }
-    *ret_value = value;
-    return STATUS_OK;
-}
-
-static void keep_code_point(struct tokens *tokens, uint32_t point) {
-    uint8_t bytes[4];
-    size_t count = point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
-    static const uint8_t leads[] = {0, 0x00, 0xc0, 0xe0, 0xf0};
-    for (size_t i = count; i-- > 1;) {
-        bytes[i] = (uint8_t)(0x80 | (point & 0x3f));
-        point >>= 6;
-    }
-    bytes[0] = (uint8_t)(leads[count] | point);
-    tokens_keep_character(tokens, bytes, count);
-}
-
-static enum status tokens_mend(struct tokens *tokens, const char *fault) {
-    if (!tokens->is_lenient) return blame_here(tokens, STATUS_BAD_FORMAT, fault);
-    keep_code_point(tokens, 0xfffd);
-    return STATUS_OK;
-}
-
-static enum status tokens_take_letter(struct tokens *tokens, int byte) {
-    static const char letters[] = "\"\\/bfnrt";
-    static const char meanings[] = "\"\\/\b\f\n\r\t";
-    const char *found = byte > 0 ? strchr(letters, byte) : NULL;
-    if (found == NULL) return blame_byte(tokens, byte, "one of \"\\/bfnrtu after a backslash was");
-    tokens_keep_character(tokens, (const uint8_t *)&meanings[found - letters], 1);
-    return STATUS_OK;
-}
-
-/* After the "u". What follows half a pair is read as if it stood alone. */
-static enum status tokens_take_code_point(struct tokens *tokens) {
-    static const char unpaired[] = "an unpaired surrogate in a \\u escape";
-    uint32_t point = 0;
-    TRY(tokens_take_hex(tokens, &point));
-    while (point >= 0xd800 && point <= 0xdbff) {
-        uint32_t high = point;
-        int byte = NOTHING;
-        TRY(tokens_peek_byte(tokens, &byte));
-        if (byte != '\\') return tokens_mend(tokens, unpaired);
-        tokens->at++;
-        TRY(tokens_take_byte(tokens, &byte));
-        if (byte == 'u') TRY(tokens_take_hex(tokens, &point));
-        if (byte == 'u' && point >= 0xdc00 && point <= 0xdfff)
-            point = 0x10000 + ((high - 0xd800) << 10) + (point - 0xdc00);
-        else
-            TRY(tokens_mend(tokens, unpaired));
-        if (byte != 'u') return tokens_take_letter(tokens, byte);
-    }
-    if (point == 0) return tokens_mend(tokens, "\\u0000 in a string");
-    if (point >= 0xdc00 && point <= 0xdfff) return tokens_mend(tokens, unpaired);
-    keep_code_point(tokens, point);
-    return STATUS_OK;
-}
-
-static enum status tokens_take_escape(struct tokens *tokens) {
-    int byte = NOTHING;
-    TRY(tokens_take_byte(tokens, &byte));
-    return byte == 'u' ? tokens_take_code_point(tokens) : tokens_take_letter(tokens, byte);
-}
-
-/* Reads a multi-byte character whose `first` byte is already consumed. */
-static enum status tokens_take_character(struct tokens *tokens, int first) {
-    uint8_t bytes[4] = {(uint8_t)first};
-    size_t count = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc0 ? 2 : 1;
-    for (size_t i = 1; i < count; i++) {
-        int byte = NOTHING;
-        TRY(tokens_peek_byte(tokens, &byte));
-        if (byte == NOTHING || byte >> 6 != 2) break;
-        tokens->at++;
-        bytes[i] = (uint8_t)byte;
-    }
-    if (!utf8_valid(slice_of(bytes, count))) return tokens_mend(tokens, "a string is not UTF-8");
-    tokens_keep_character(tokens, bytes, count);
-    return STATUS_OK;
-}
-
-/* After the opening quote. */
-static enum status tokens_take_text(struct tokens *tokens) {
-    begin_text(tokens);
     for (;;) {
-        int byte = NOTHING;
-        TRY(tokens_take_byte(tokens, &byte));
-        if (byte == '"') break;
-        if (byte == NOTHING) return blame_here(tokens, STATUS_TRUNCATED, "the file ends inside a string");
-        if (byte < ' ') {
-            TRY(tokens_mend(tokens, "a control character or line break in a string"));
-        } else if (byte == '\\') {
-            TRY(tokens_take_escape(tokens));
-        } else if (byte < 0x80) {
-            uint8_t plain = (uint8_t)byte;
-            tokens_keep_character(tokens, &plain, 1);
-        } else {
-            TRY(tokens_take_character(tokens, byte));
-        }
+        const size_t plain = json_plain_bytes(tokens->at, tokens->end);
+        tokens_keep(tokens, slice_of(tokens->at, plain), is_key);
+        tokens->at += plain;
+        if (json_pass_either(&tokens->at, tokens->end, '"', '"')) return STATUS_OK;
+        if (tokens->at == tokens->end) return blame_here(tokens, STATUS_TRUNCATED, "the file ends inside a string");
+        TRY(tokens_take_character(tokens, is_key));
     }
-    tokens->text[tokens->text_bytes] = '\0';
-    return STATUS_OK;
 }
 
-/* Numbers. */
+/* Numbers and words. */
 
 static bool tokens_is_digit(int byte) { return byte >= '0' && byte <= '9'; }
 
-static enum status tokens_take_one(struct tokens *tokens) {
-    int byte = NOTHING;
-    TRY(tokens_take_byte(tokens, &byte));
-    uint8_t plain = (uint8_t)byte;
-    tokens_keep_character(tokens, &plain, 1);
-    return STATUS_OK;
-}
-
-static enum status tokens_take_digits(struct tokens *tokens) {
-    int byte = NOTHING;
-    TRY(tokens_peek_byte(tokens, &byte));
-    if (!tokens_is_digit(byte)) return blame_byte(tokens, byte, "a digit was");
-    while (tokens_is_digit(byte)) {
-        TRY(tokens_take_one(tokens));
-        TRY(tokens_peek_byte(tokens, &byte));
-    }
-    return STATUS_OK;
-}
-
-static enum status tokens_take_fraction_and_exponent(struct tokens *tokens) {
-    int byte = NOTHING;
-    TRY(tokens_peek_byte(tokens, &byte));
-    if (byte == '.') {
-        TRY(tokens_take_one(tokens));
-        TRY(tokens_take_digits(tokens));
-        TRY(tokens_peek_byte(tokens, &byte));
-    }
-    if (byte == 'e' || byte == 'E') {
-        TRY(tokens_take_one(tokens));
-        TRY(tokens_peek_byte(tokens, &byte));
-        if (byte == '+' || byte == '-') TRY(tokens_take_one(tokens));
-        TRY(tokens_take_digits(tokens));
-    }
-    return STATUS_OK;
-}
-
 static enum status tokens_take_number(struct tokens *tokens) {
-    int byte = NOTHING;
-    begin_text(tokens);
-    TRY(tokens_peek_byte(tokens, &byte));
-    if (byte == '-') TRY(tokens_take_one(tokens));
-    TRY(tokens_peek_byte(tokens, &byte));
-    if (byte == '0') {
-        TRY(tokens_take_one(tokens));
-    } else {
-        TRY(tokens_take_digits(tokens));
-    }
-    TRY(tokens_take_fraction_and_exponent(tokens));
-    TRY(tokens_peek_byte(tokens, &byte));
+    const uint8_t *first = tokens->at;
+    const bool is_whole = json_pass_number(&tokens->at, tokens->end);
+    const int byte = tokens_peek(tokens);
+    if (!is_whole) return blame_byte(tokens, byte, "a digit was");
     if (tokens_is_digit(byte) || (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z'))
         return blame_byte(tokens, byte, "the end of a number was");
-    if (tokens->text_cut || tokens->text_bytes > NUMBER_BYTES_MAX)
+    if (tokens->at - first > NUMBER_BYTES_MAX)
         return blame_here(tokens, STATUS_TOO_LARGE, "a number of more than 128 characters");
-    tokens->text[tokens->text_bytes] = '\0';
+    tokens->text_bytes = 0;
+    tokens->text_cut = false;
+    tokens_keep(tokens, slice_of(first, (size_t)(tokens->at - first)), false);
     return STATUS_OK;
 }
 
 static enum status tokens_take_word(struct tokens *tokens, const char *word) {
-    for (const char *at = word; *at != '\0'; at++) {
-        int byte = NOTHING;
-        TRY(tokens_take_byte(tokens, &byte));
-        if (byte != *at) return blame_byte(tokens, byte, "true, false or null was");
-    }
+    for (; *word != '\0'; word++, tokens->at++)
+        if (tokens_peek(tokens) != *word) return blame_byte(tokens, tokens_peek(tokens), "true, false or null was");
     return STATUS_OK;
 }
 
@@ -339,9 +184,8 @@ static enum status tokens_take_value(struct tokens *tokens, int byte, enum token
         return tokens_open_level(tokens, byte == '{');
     }
     if (byte == '"') {
-        tokens->at++;
         *ret_token = TOKEN_TEXT;
-        return tokens_take_text(tokens);
+        return tokens_take_text(tokens, false);
     }
     if (byte == '-' || tokens_is_digit(byte)) {
         *ret_token = TOKEN_NUMBER;
@@ -385,10 +229,9 @@ static enum status remember_key(struct tokens *tokens) {
 static enum status tokens_take_key(struct tokens *tokens, int byte) {
     if (byte != '"') return blame_byte(tokens, byte, "a key was");
     tokens->line = tokens->line_now;
-    tokens->at++;
-    TRY(tokens_take_text(tokens));
+    TRY(tokens_take_text(tokens, true));
     TRY(remember_key(tokens));
-    TRY(tokens_skip_space(tokens, &byte));
+    byte = tokens_skip_space(tokens);
     if (byte != ':') return blame_byte(tokens, byte, "':' was");
     tokens->at++;
     tokens->has_key = true;
@@ -410,7 +253,7 @@ static enum status tokens_take_inside(struct tokens *tokens, int byte, enum toke
         if (byte != ',') return blame_byte(tokens, byte, level->is_object ? "',' or '}' was" : "',' or ']' was");
         tokens->at++;
         level->index++;
-        TRY(tokens_skip_space(tokens, &byte));
+        byte = tokens_skip_space(tokens);
     }
     level->is_empty = false;
     if (!level->is_object) return tokens_take_value(tokens, byte, ret_token);
@@ -419,8 +262,9 @@ static enum status tokens_take_inside(struct tokens *tokens, int byte, enum toke
 }
 
 enum status tokens_next(struct tokens *tokens, enum token *ret_token) {
-    int byte = NOTHING;
-    TRY(tokens_skip_space(tokens, &byte));
+    if ((size_t)(tokens->end - tokens->at) > TOKENS_BYTES_MAX)
+        return blame_here(tokens, STATUS_TOO_LARGE, "larger than 256 MiB; split it");
+    const int byte = tokens_skip_space(tokens);
     if (tokens->has_key) return tokens_take_value(tokens, byte, ret_token);
     if (tokens->depth > 0) return tokens_take_inside(tokens, byte, ret_token);
     if (!tokens->has_root || (tokens->is_sequence && byte != NOTHING)) {

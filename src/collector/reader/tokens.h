@@ -1,4 +1,4 @@
-/* A JSON tokeniser (RFC 8259) for a text that is in memory as a whole, in UTF-8 or UTF-16.
+/* A JSON tokeniser (RFC 8259) for a text that is in memory as a whole, in UTF-8.
  *
  * It builds no tree, so a large file costs only `struct tokens` more. Each error names the line and the path in the
  * document ("objects[3].count").
@@ -11,7 +11,6 @@
 #include <stdbool.h>
 
 #include "base/bytes.h"
-#include "codec/encoding.h"
 
 /* Files of sharing platforms nest about ten deep. */
 #define TOKENS_DEPTH_MAX 32
@@ -20,11 +19,11 @@
 /* How much of a string is kept; the rest is validated and dropped. It fits CONTENT_BYTES_MAX in base64, and the
  * scanner rules found in patterns. */
 #define TOKENS_TEXT_BYTES_MAX 98304
-/* A larger document is refused, at the latest once this much of it was read. The largest public bundles have some 50 MB,
+/* A larger document is refused. The largest public bundles have some 50 MB,
  * and REPORTS_MAX sightings about as much. */
 #define TOKENS_BYTES_MAX (UINT64_C(256) << 20)
 
-enum { TOKENS_BUFFER_BYTES = 65536, TOKENS_KEY_BYTES = 64, BLAME_PATH_BYTES = 256, BLAME_TEXT_BYTES = 640 };
+enum { TOKENS_KEY_BYTES = 64, BLAME_PATH_BYTES = 256, BLAME_TEXT_BYTES = 640 };
 
 /* Where and why a file is refused. All texts are UTF-8 without control characters. */
 struct blame {
@@ -58,13 +57,8 @@ struct tokens_level {
 
 /* Private, except that callers may read `text`, `text_bytes`, `text_cut`, `line`, `depth`, `flaws` and `blame`. */
 struct tokens {
-    size_t bytes;       /* of the whole text */
-    struct reader rest; /* what is not decoded yet */
-    struct encoding encoding;
-    uint8_t buffer[TOKENS_BUFFER_BYTES]; /* the part that is being read, as UTF-8 */
-    size_t at;
-    size_t filled;
-    bool is_sequence; /* set after tokens_init: any number of documents, one after another */
+    const uint8_t *at, *end; /* what is not read yet */
+    bool is_sequence;        /* set after tokens_init: any number of documents, one after another */
     /* Set after tokens_init, for what nobody can correct. A character that no string may hold becomes U+FFFD. Below the
      * root, a repeated key or one too many only adds to `flaws`. */
     bool is_lenient;
@@ -84,7 +78,7 @@ struct tokens {
     struct blame blame;
 };
 
-/* The structure is about 300 KiB, so keep it off the stack. It borrows `text`. */
+/* The structure is about 230 KiB, so keep it off the stack. It borrows `text`. */
 void tokens_init(struct tokens *tokens, struct slice text);
 /* The next token; TOKEN_END once the whole document was read. On failure `tokens->blame` says where and why, and
  * nothing more can be read: BAD_FORMAT, DUPLICATE, TOO_DEEP, TOO_MANY, TOO_LARGE, TRUNCATED or TRAILING_BYTES. */

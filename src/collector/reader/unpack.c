@@ -7,6 +7,7 @@
 #include <zlib.h>
 
 #include "base/check.h"
+#include "home/encoding.h"
 #include "reader/sniff.h"
 
 /* A web server may compress a packed file once more. */
@@ -127,17 +128,12 @@ static enum status unpack_zip(char **text, size_t *bytes, struct blame *ret_blam
 
 /* Text. */
 
-static enum status unpack_encoding(char **text, size_t *bytes, struct blame *ret_blame) {
-    const uint8_t *first = (const uint8_t *)*text;
-    bool is_bare = *bytes < 2 || (first[0] < 0xef && (first[0] == 0) == (first[1] == 0));
-    if (is_bare) return STATUS_OK;
-    size_t capacity = *bytes + *bytes / 2 + ENCODING_CHARACTER_BYTES_MAX;
-    char *plain = malloc(capacity);
-    CHECK(plain != NULL);
-    enum status status = encoding_decode_all(slice_of(*text, *bytes), plain, capacity, bytes);
-    free(*text);
-    *text = plain;
-    return status == STATUS_OK ? status : blame_line(ret_blame, 0, status, "the text is neither UTF-8 nor UTF-16");
+enum status unpack_encoding(char **text, size_t *bytes, struct blame *ret_blame) {
+    const size_t capacity = encoding_room(slice_of(*text, *bytes));
+    if (capacity > *bytes) *text = realloc(*text, capacity + 1);
+    CHECK(*text != NULL || capacity == 0);
+    const char *refusal = encoding_decode(*text, capacity, bytes);
+    return refusal == NULL ? STATUS_OK : blame_line(ret_blame, 0, STATUS_BAD_FORMAT, "%s", refusal);
 }
 
 enum status unpack_text(char **text, size_t *bytes, struct blame *ret_blame) {

@@ -92,7 +92,8 @@
     X(NOT_SEALED, "the question still takes reports: it can be answered once it is sealed")                          \
     X(NOT_DUE, "no answer is due for this question")                                                                 \
     X(UNKNOWN_HYPOTHESIS, "no such hypothesis")                                                                      \
-    X(ANSWERED, "the question already has another answer")
+    X(ANSWERED, "the question already has another answer")                                                           \
+    X(WIDE_ENCODING, "the text is UTF-16; save it as UTF-8")
 
 enum status {
 #define STATUS_ENUM(code, text) STATUS_##code,

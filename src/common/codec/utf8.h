@@ -18,4 +18,15 @@ bool utf8_blank(struct slice text);
  * U+2028 and U+2029. All take three bytes. */
 bool utf8_reorders(struct slice text);
 
+/* The text without the byte order marks at its start. A file that was converted carelessly has several. */
+static inline struct slice utf8_unmarked(struct slice text) {
+    while (text.bytes >= 3 && memcmp(text.data, "\xef\xbb\xbf", 3) == 0)
+        text = slice_of(text.data + 3, text.bytes - 3);
+    return text;
+}
+
+static inline bool utf8_is_marked_as_utf16(struct slice file) {
+    return file.bytes >= 2 && (memcmp(file.data, "\xff\xfe", 2) == 0 || memcmp(file.data, "\xfe\xff", 2) == 0);
+}
+
 #endif

@@ -10,203 +10,55 @@
 #include "home/config.h"
 #include "home/group_file.h"
 #include "home/keys.h"
+#include "wire/genesis_text.h"
 
 enum { GENESIS_JSON_VERSION = 1 };
 
 /* --- Reading --- */
 
-static enum status genesis_json_refuse(const char *path, const char *what, enum status status,
-                                       struct config_detail *ret_detail) {
-    config_detail_set(ret_detail, "%s: %s", path, what);
-    return status;
+/* Why fields that are each in order make no genesis. */
+static const char *genesis_json_why(enum status status) {
+    switch (status) {
+    case STATUS_DUPLICATE: return "two members have the same name or the same key";
+    case STATUS_BAD_KEY: return "a member's key is not a usable Ed25519 key";
+    case STATUS_BAD_FORMAT:
+        return "a name is empty or contains spaces, '+' or control characters, or a member is null";
+    case STATUS_TOO_LARGE: return "a field is unknown";
+    case STATUS_TOO_MANY: return "\"members\" and \"vacant\" make more than 256 places";
+    default:
+        return "\"members\" and \"vacant\" make fewer than 4 places, or the \"rules\" don't allow so few members, this \"engine\" or this \"after\"";
+    }
 }
-
-static enum status copy_name(const char *name, size_t bytes, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
-    if (bytes > MEMBER_NAME_BYTES_MAX) return STATUS_TOO_LARGE;
-    memcpy(ret_name, name, bytes);
-    ret_name[bytes] = '\0';
-    return STATUS_OK;
-}
-
-static enum status member_from_json(const char *path, json_t *json, uint32_t index, struct genesis *genesis,
-                                    struct config_detail *ret_detail) {
-    if (json_is_null(json) && genesis_succeeds(genesis)) return STATUS_OK;
-    const char *name;
-    const char *key;
-    size_t name_bytes;
-    size_t key_bytes;
-    json_error_t error;
-    if (json_unpack_ex(json, &error, 0, "{s:s%, s:s% !}", "name", &name, &name_bytes, "key", &key, &key_bytes) != 0) {
-        config_detail_set(ret_detail, "%s: member %u: %s", path, index, error.text);
-        return STATUS_BAD_FORMAT;
-    }
-    enum status status = copy_name(name, name_bytes, genesis->member_names[index]);
-    if (status != STATUS_OK) {
-        config_detail_set(ret_detail, "%s: member %u: the name is longer than %u bytes", path, index,
-                          MEMBER_NAME_BYTES_MAX);
-        return status;
-    }
-    status = bytes_from_hex(slice_of(key, key_bytes), genesis->keys[index], KEY_BYTES);
-    if (status != STATUS_OK) {
-        config_detail_set(ret_detail, "%s: member %u: the key is not 64 hex digits", path, index);
-    }
-    return status;
-}
-
-static enum status members_from_json(const char *path, json_t *members, struct genesis *genesis,
-                                     struct config_detail *ret_detail) {
-    size_t count = json_array_size(members);
-    uint32_t least = genesis_members_min(genesis->rules, genesis->engine);
-    if (!json_is_array(members) || count < least || count > MEMBERS_MAX) {
-        config_detail_set(ret_detail, "%s: \"members\" must be an array of %u to %u members", path, least,
-                          MEMBERS_MAX);
-        return STATUS_BAD_VALUE;
-    }
-    genesis->members = (uint32_t)count;
-    for (uint32_t i = 0; i < count; i++) {
-        TRY(member_from_json(path, json_array_get(members, i), i, genesis, ret_detail));
-    }
-    return STATUS_OK;
-}
-
-/* Vacant places follow the members; the default is none. */
-static enum status vacant_from_json(const char *path, json_int_t vacant, struct genesis *genesis,
-                                    struct config_detail *ret_detail) {
-    json_int_t room = (json_int_t)(MEMBERS_MAX - genesis->members);
-    uint32_t least = genesis_vacant_for(genesis->members, 0);
-    if (vacant < least || vacant > room) {
-        config_detail_set(ret_detail, "%s: \"vacant\" must be from %u to %lld, so that there are %u to %u places",
-                          path, least, (long long)room, PLACES_MIN, MEMBERS_MAX);
-        return STATUS_BAD_VALUE;
-    }
-    genesis->vacant = (uint32_t)vacant;
-    genesis->members += genesis->vacant;
-    return STATUS_OK;
-}
-
-/* The default is rules 1. */
-static enum status rules_from_json(const char *path, json_int_t rules, struct genesis *genesis,
-                                   struct config_detail *ret_detail) {
-    if (rules < RULES_FIRST || rules > UINT32_MAX)
-        return genesis_json_refuse(path, "\"rules\" must be 1 or higher", STATUS_BAD_VALUE, ret_detail);
-    genesis->rules = (uint32_t)rules;
-    if (rules_known(genesis->rules)) return STATUS_OK;
-    config_detail_set(ret_detail,
-                      "%s: the group uses rules %lld, but this release only supports rules 1 to %u: upgrade it", path,
-                      (long long)rules, RULES_NEWEST);
-    return STATUS_NEWER_RULES;
-}
-
-static enum status engine_from_json(const char *path, const char *name, struct genesis *genesis,
-                                    struct config_detail *ret_detail) {
-    if (engine_parse(slice_of_text(name), &genesis->engine) != STATUS_OK)
-        return genesis_json_refuse(path, "\"engine\" must be \"native\" or \"cometbft\"", STATUS_BAD_VALUE,
-                                   ret_detail);
-    if (genesis->engine == ENGINE_NATIVE || genesis->rules >= ENGINE_RULES_MIN) return STATUS_OK;
-    return genesis_json_refuse(path, "this \"engine\" needs \"rules\" 3 or higher", STATUS_BAD_VALUE, ret_detail);
-}
-
-/* A successor's predecessor; optional. */
-static enum status after_from_json(const char *path, json_t *json, struct predecessor *after,
-                                   struct config_detail *ret_detail) {
-    json_int_t height, state_bytes;
-    const char *texts[3]; /* chain, root, state */
-    size_t bytes[3];
-    uint8_t *const hashes[] = {after->chain.bytes, after->root.bytes, after->state.bytes};
-    json_error_t error;
-    if (json == NULL) return STATUS_OK;
-    if (json_unpack_ex(json, &error, 0, "{s:s%, s:I, s:s%, s:I, s:s% !}", "chain", &texts[0], &bytes[0], "height",
-                       &height, "root", &texts[1], &bytes[1], "state_bytes", &state_bytes, "state", &texts[2],
-                       &bytes[2]) != 0) {
-        config_detail_set(ret_detail, "%s: \"after\": %s", path, error.text);
-        return STATUS_BAD_FORMAT;
-    }
-    for (size_t i = 0; i < 3; i++)
-        if (bytes_from_hex(slice_of(texts[i], bytes[i]), hashes[i], HASH_BYTES) != STATUS_OK)
-            return genesis_json_refuse(path, "a hash in \"after\" is not 64 hex digits", STATUS_BAD_FORMAT,
-                                       ret_detail);
-    if (height < 1 || state_bytes < 1)
-        return genesis_json_refuse(path, "a number in \"after\" is below 1", STATUS_BAD_VALUE, ret_detail);
-    after->height = (uint64_t)height;
-    after->state_bytes = (uint64_t)state_bytes;
-    return STATUS_OK;
-}
-
-static enum status genesis_from_json(const char *path, json_t *json, struct genesis *genesis,
-                                     struct config_detail *ret_detail) {
-    json_int_t version;
-    json_int_t state_bytes;
-    json_int_t vacant = 0;
-    json_int_t rules = RULES_FIRST;
-    const char *texts[3]; /* name, created, threshold */
-    size_t bytes[3];
-    json_t *members;
-    json_t *after = NULL;
-    const char *engine = engine_name(ENGINE_NATIVE);
-    json_error_t error;
-    if (json_object_get(json, "credimus") == NULL)
-        return genesis_json_refuse(
-            path,
-            json_object_get(json, "peers") != NULL
-                ? "this is a member's configuration; the genesis is beside it, in " GENESIS_FILE
-                : "this is no genesis or group file: it has no field \"credimus\"",
-            STATUS_BAD_FORMAT, ret_detail);
-    if (json_unpack_ex(json, &error, 0, "{s:I, s:s%, s:s%, s:s%, s:I, s:o, s?I, s?I, s?o, s?s !}", "credimus",
-                       &version, "name", &texts[0], &bytes[0], "created", &texts[1], &bytes[1], "threshold",
-                       &texts[2], &bytes[2], "state_bytes_max", &state_bytes, "members", &members, "vacant", &vacant,
-                       "rules", &rules, "after", &after, "engine", &engine) != 0) {
-        return genesis_json_refuse(path, error.text, STATUS_BAD_FORMAT, ret_detail);
-    }
-    if (version != GENESIS_JSON_VERSION)
-        return genesis_json_refuse(path, "\"credimus\" must be 1", STATUS_VERSION, ret_detail);
-    if (copy_name(texts[0], bytes[0], genesis->name) != STATUS_OK) {
-        return genesis_json_refuse(path, "the name is longer than 64 bytes", STATUS_TOO_LARGE, ret_detail);
-    }
-    enum status status = rfc3339_read_strict(slice_of(texts[1], bytes[1]), &genesis->created_us);
-    if (status != STATUS_OK) {
-        return genesis_json_refuse(path, "\"created\" must be a time like 2026-01-02T03:04:05.000006Z", status,
-                                   ret_detail);
-    }
-    status = threshold_parse(slice_of(texts[2], bytes[2]), &genesis->threshold);
-    if (status != STATUS_OK) {
-        return genesis_json_refuse(path, "\"threshold\" must be a fraction like 3/4, above 2/3 and at most 1", status,
-                                   ret_detail);
-    }
-    if (state_bytes < (json_int_t)STATE_BYTES_MIN || state_bytes > (json_int_t)STATE_BYTES_MAX) {
-        return genesis_json_refuse(path, "\"state_bytes_max\" is out of range", STATUS_BAD_VALUE, ret_detail);
-    }
-    genesis->state_bytes_max = (uint64_t)state_bytes;
-    TRY(rules_from_json(path, rules, genesis, ret_detail));
-    TRY(engine_from_json(path, engine, genesis, ret_detail));
-    TRY(after_from_json(path, after, &genesis->after, ret_detail));
-    TRY(members_from_json(path, members, genesis, ret_detail));
-    return vacant_from_json(path, vacant, genesis, ret_detail);
-}
-
-/* Validates the genesis and explains any error to whoever edits the file. */
-static enum status genesis_judge(const char *path, const struct genesis *genesis, struct config_detail *ret_detail) {
-    enum status status = genesis_valid(genesis);
-    if (status == STATUS_DUPLICATE) {
-        return genesis_json_refuse(path, "two members have the same name or the same key", status, ret_detail);
-    }
-    if (status == STATUS_BAD_KEY)
-        return genesis_json_refuse(path, "a member's key is not a usable Ed25519 key", status, ret_detail);
-    if (status == STATUS_BAD_FORMAT) {
-        return genesis_json_refuse(path, "a name is empty or contains spaces, '+' or control characters", status,
-                                   ret_detail);
-    }
-    return status == STATUS_OK ? status : genesis_json_refuse(path, status_text(status), status, ret_detail);
-}
+_Static_assert(PLACES_MIN == 4 && MEMBERS_MAX == 256, "as the refusals say");
 
 enum status genesis_take(const char *path, json_t *json, struct genesis *ret_genesis,
                          struct config_detail *ret_detail) {
-    struct genesis *genesis = calloc(1, sizeof *genesis);
-    if (genesis == NULL) return config_refuse(ret_detail, STATUS_NO_SPACE, "out of memory");
-    enum status status = genesis_from_json(path, json, genesis, ret_detail);
-    if (status == STATUS_OK) status = genesis_judge(path, genesis, ret_detail);
-    if (status == STATUS_OK) *ret_genesis = *genesis;
+    struct genesis_fault fault;
+    if (json_object_get(json, "credimus") == NULL) {
+        config_detail_set(ret_detail, "%s: %s", path,
+                          json_object_get(json, "peers") != NULL
+                              ? "this is a member's configuration; the genesis is beside it, in " GENESIS_FILE
+                              : "this is no genesis or group file: it has no field \"credimus\"");
+        return STATUS_BAD_FORMAT;
+    }
+    char *text = json_dumps(json, JSON_COMPACT);
+    struct genesis *genesis = malloc(sizeof *genesis);
+    CHECK(text != NULL && genesis != NULL);
+    const enum status status = genesis_text_read(slice_of_text(text), genesis, &fault);
+    if (status == STATUS_OK)
+        *ret_genesis = *genesis;
+    else if (status == STATUS_NEWER_RULES)
+        config_detail_set(ret_detail,
+                          "%s: the group uses rules %u, but this release only supports rules 1 to %u: upgrade it",
+                          path, genesis->rules, RULES_NEWEST);
+    else if (fault.rule != NULL)
+        config_detail_set(ret_detail, "%s: \"%s\" %s", path, fault.field, fault.rule);
+    else
+        config_detail_set(ret_detail, "%s: %s", path, genesis_json_why(status));
     free(genesis);
-    return status;
+    free(text);
+    /* To callers, STATUS_MISSING would say that something has yet to arrive. */
+    return status == STATUS_MISSING ? STATUS_BAD_FORMAT : status;
 }
 
 enum status genesis_load(const char *path, struct genesis *ret_genesis, struct config_detail *ret_detail) {

@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "codec/encoding.h"
 #include "crypto/ed25519.h"
 #include "crypto/secret.h"
+#include "home/encoding.h"
 #include "home/owner.h"
 
 #define KEY_PREFIX "credimus-key/1 "
@@ -193,18 +193,27 @@ enum status file_read_piped(const char *path, void *ret_data, size_t capacity, s
                     : file_read_and_close(file, path, ret_data, capacity, ret_bytes, ret_detail);
 }
 
+enum status file_decode(const char *path, char *text, size_t capacity, size_t *bytes,
+                        struct config_detail *ret_detail) {
+    const char *refusal = encoding_decode(text, capacity, bytes);
+    if (refusal != NULL) config_detail_set(ret_detail, "%s: %s", path, refusal);
+    return refusal != NULL ? STATUS_BAD_FORMAT : STATUS_OK;
+}
+
 enum status file_read_text(const char *path, char *ret_text, size_t capacity, size_t *ret_bytes,
                            struct config_detail *ret_detail) {
-    size_t raw_capacity = 2 * capacity + ENCODING_CHARACTER_BYTES_MAX;
+    size_t raw_capacity = 2 * capacity + 4; /* as UTF-16, with a mark */
     size_t raw_bytes;
     char *raw = malloc(raw_capacity);
     if (raw == NULL) return config_refuse(ret_detail, STATUS_NO_SPACE, "out of memory");
     enum status status = file_read(path, false, raw, raw_capacity, &raw_bytes, ret_detail);
-    if (status == STATUS_OK) {
-        status = encoding_decode_all(slice_of(raw, raw_bytes), ret_text, capacity, ret_bytes);
-        if (status == STATUS_TOO_LARGE) config_detail_set(ret_detail, "%s is longer than %zu bytes", path, capacity);
-        if (status == STATUS_BAD_FORMAT)
-            config_detail_set(ret_detail, "%s: the text is neither UTF-8 nor UTF-16", path);
+    if (status == STATUS_OK) status = file_decode(path, raw, raw_capacity, &raw_bytes, ret_detail);
+    if (status == STATUS_OK && raw_bytes > capacity) {
+        config_detail_set(ret_detail, "%s is longer than %zu bytes", path, capacity);
+        status = STATUS_TOO_LARGE;
+    } else if (status == STATUS_OK) {
+        memcpy(ret_text, raw, raw_bytes);
+        *ret_bytes = raw_bytes;
     }
     free(raw);
     return status;
@@ -362,23 +371,23 @@ enum status token_create(const char *path, struct config_detail *ret_detail) {
     return status;
 }
 
-/* Editors add a byte order mark, CRLF, blanks or empty lines, and PowerShell writes UTF-16. */
-static struct slice token_as_saved(struct slice file, char ret_text[SECRET_FILE_BYTES_MAX]) {
-    size_t first = 0, end = 0;
-    if (encoding_decode_all(file, ret_text, SECRET_FILE_BYTES_MAX, &end) != STATUS_OK) return file;
-    while (first < end && memchr(" \t\r\n", ret_text[first], 4) != NULL) first++;
-    while (end > first && memchr(" \t\r\n", ret_text[end - 1], 4) != NULL) end--;
-    return slice_of(ret_text + first, end - first);
+/* Editors add CRLF, blanks or empty lines. */
+static struct slice token_as_saved(const char *text, size_t end) {
+    size_t first = 0;
+    while (first < end && memchr(" \t\r\n", text[first], 4) != NULL) first++;
+    while (end > first && memchr(" \t\r\n", text[end - 1], 4) != NULL) end--;
+    return slice_of(text + first, end - first);
 }
 
 enum status token_load(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS + 1],
                        struct config_detail *ret_detail) {
-    char line[SECRET_FILE_BYTES_MAX], text[SECRET_FILE_BYTES_MAX];
+    char line[SECRET_FILE_BYTES_MAX];
     uint8_t token[CONFIG_TOKEN_CHARACTERS / 2];
     size_t bytes = 0;
     enum status status = file_read(path, true, line, sizeof line, &bytes, ret_detail);
+    if (status == STATUS_OK) status = file_decode(path, line, sizeof line, &bytes, ret_detail);
     if (status == STATUS_OK) {
-        status = bytes_from_hex(token_as_saved(slice_of(line, bytes), text), token, sizeof token);
+        status = bytes_from_hex(token_as_saved(line, bytes), token, sizeof token);
         if (status == STATUS_OK) {
             bytes_to_hex(token, sizeof token, ret_token);
         } else {
@@ -386,7 +395,6 @@ enum status token_load(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS 
         }
     }
     crypto_wipe(token, sizeof token);
-    crypto_wipe(text, sizeof text);
     crypto_wipe(line, sizeof line);
     return status;
 }

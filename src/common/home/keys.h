@@ -65,7 +65,10 @@ enum status file_read(const char *path, bool secret, void *ret_data, size_t capa
 /* The same for a file that is no secret and may be a pipe, for whose writer it waits. */
 enum status file_read_piped(const char *path, void *ret_data, size_t capacity, size_t *ret_bytes,
                             struct config_detail *ret_detail) MUST_USE;
-/* As file_read, for user-written text, which is converted to UTF-8 (codec/encoding.h). */
+/* As encoding_decode, for what was read from `path`. STATUS_BAD_FORMAT. */
+enum status file_decode(const char *path, char *text, size_t capacity, size_t *bytes,
+                        struct config_detail *ret_detail) MUST_USE;
+/* As file_read, for user-written text, which is converted to UTF-8 (home/encoding.h). */
 enum status file_read_text(const char *path, char *ret_text, size_t capacity, size_t *ret_bytes,
                            struct config_detail *ret_detail) MUST_USE;
 

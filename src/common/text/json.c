@@ -1,10 +1,8 @@
 /* Reading JSON in place (RFC 8259). Line breaks can only stand in white space, which is where lines are counted. */
 #include "text/json.h"
 
-#include <endian.h>
-
 #include "base/check.h"
-#include "codec/utf8.h"
+#include "codec/json_scalar.h"
 #include "text/removed.h"
 
 enum { FIELDS_MAX = 64 };
@@ -39,123 +37,28 @@ static enum status other_kind(struct json *json) {
 
 /* Strings. */
 
-static enum status json_take_hex4(struct json *json, uint32_t *ret_unit) {
-    uint8_t bytes[2];
-    if (json->end - json->at < 4) return STATUS_BAD_FORMAT;
-    TRY(bytes_from_hex(slice_of(json->at, 4), bytes, sizeof bytes));
-    json->at += 4;
-    *ret_unit = (uint32_t)bytes[0] << 8 | bytes[1];
-    return STATUS_OK;
-}
-
-/* After "\u": one code point, from two UTF-16 units above U+FFFF. */
-static enum status json_take_code_point(struct json *json, uint32_t *ret_point) {
-    uint32_t high;
-    uint32_t low;
-    TRY(json_take_hex4(json, &high));
-    if (high == 0 || (high >= 0xdc00 && high <= 0xdfff)) return STATUS_BAD_FORMAT;
-    if (high < 0xd800 || high > 0xdbff) {
-        *ret_point = high;
-        return STATUS_OK;
-    }
-    if (json->end - json->at < 2 || json->at[0] != '\\' || json->at[1] != 'u') return STATUS_BAD_FORMAT;
-    json->at += 2;
-    TRY(json_take_hex4(json, &low));
-    if (low < 0xdc00 || low > 0xdfff) return STATUS_BAD_FORMAT;
-    *ret_point = 0x10000 + ((high - 0xd800) << 10 | (low - 0xdc00));
-    return STATUS_OK;
-}
-
-/* Never longer than the escape that it came from. */
-static uint8_t *put_utf8(uint8_t *to, uint32_t point) {
-    static const uint8_t leads[] = {0, 0, 0xc0, 0xe0, 0xf0};
-    unsigned bytes = point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
-    for (unsigned i = bytes - 1; i > 0; i--) {
-        to[i] = (uint8_t)(0x80 | (point & 0x3f));
-        point >>= 6;
-    }
-    to[0] = (uint8_t)(leads[bytes] | point);
-    return to + bytes;
-}
-
-static enum status json_take_escape(struct json *json, uint8_t **to) {
-    static const char names[] = "\"\\/bfnrt";
-    static const char values[] = "\"\\/\b\f\n\r\t";
-    uint32_t point;
-    json->at++;
-    if (json->at == json->end) return STATUS_BAD_FORMAT;
-    uint8_t c = *json->at++;
-    if (c == 'u') {
-        TRY(json_take_code_point(json, &point));
-        *to = put_utf8(*to, point);
-        return STATUS_OK;
-    }
-    const char *found = memchr(names, c, sizeof names - 1);
-    if (found == NULL) return STATUS_BAD_FORMAT;
-    *(*to)++ = (uint8_t)values[found - names];
-    return STATUS_OK;
-}
-
-typedef int8_t json_block __attribute__((vector_size(16)));
-
-/* Skips ASCII up to a quote, a backslash or a control character, or until less than a block is left. */
-static uint8_t *json_skip_plain(uint8_t *at, const uint8_t *end) {
-    for (json_block block; (size_t)(end - at) >= sizeof block; at += sizeof block) {
-        uint64_t halves[2];
-        memcpy(&block, at, sizeof block);
-        /* Bytes from 0x80 on are negative here. */
-        json_block marks = (json_block)((block < 0x20) | (block == '"') | (block == '\\'));
-        memcpy(halves, &marks, sizeof halves);
-        if (halves[0] != 0) return at + __builtin_ctzll(le64toh(halves[0])) / 8;
-        if (halves[1] != 0) return at + sizeof halves[0] + __builtin_ctzll(le64toh(halves[1])) / 8;
-    }
-    return at;
-}
-
-/* From behind the opening quote; what follows an escape moves to the front of it. */
-static enum status json_take_string_tail(struct json *json, struct slice *ret_text) {
-    uint8_t *start = json->at;
-    json->at = json_skip_plain(start, json->end);
-    uint8_t *to = json->at;
-    uint8_t seen = 0;
-    while (json->at < json->end && *json->at != '"') {
-        if (*json->at < 0x20) return STATUS_BAD_FORMAT;
-        if (*json->at == '\\') {
-            TRY(json_take_escape(json, &to));
-            continue;
-        }
-        seen |= *json->at;
-        if (to != json->at) *to = *json->at;
-        to++;
-        json->at++;
-    }
-    if (json->at == json->end) return STATUS_BAD_FORMAT;
-    json->at++;
-    struct slice text = slice_of(start, (size_t)(to - start));
-    if (seen >= 0x80 && !utf8_valid(text)) return STATUS_BAD_FORMAT;
-    *ret_text = text;
-    return STATUS_OK;
-}
-
+/* What follows an escape moves to the front of it. */
 enum status json_take_string(struct json *json, struct slice *ret_text) {
     if (json_peek(json) != '"') return other_kind(json);
+    uint8_t *start = ++json->at, *to = start;
+    for (;;) {
+        struct json_character character;
+        const size_t plain = json_plain_bytes(json->at, json->end);
+        if (to != json->at) memmove(to, json->at, plain);
+        to += plain;
+        const uint8_t *at = json->at += plain;
+        if (at < json->end && *at == '"') break;
+        if (at == json->end || json_take_character(&at, json->end, &character) != JSON_SOUND)
+            return STATUS_BAD_FORMAT;
+        json->at += at - json->at;
+        for (size_t i = 0; i < character.bytes; i++) *to++ = character.data[i];
+    }
     json->at++;
-    return json_take_string_tail(json, ret_text);
+    *ret_text = slice_of(start, (size_t)(to - start));
+    return STATUS_OK;
 }
 
 /* Numbers. */
-
-static bool skip_digits(struct json *json) {
-    const uint8_t *start = json->at;
-    while (json->at < json->end && json_is_digit(*json->at)) json->at++;
-    return json->at > start;
-}
-
-static bool skip_one_of(struct json *json, char a, char b) {
-    if (json->at == json->end || (*json->at != (uint8_t)a && *json->at != (uint8_t)b)) return false;
-    json->at++;
-    return true;
-}
 
 /* A word that some programs write for what is not a number. */
 static bool is_not_a_number(const struct json *json) {
@@ -168,21 +71,15 @@ static bool is_not_a_number(const struct json *json) {
     return false;
 }
 
-/* The grammar of RFC 8259 section 6: no sign but minus, no leading zero, digits on both sides of a point. */
 enum status json_take_number(struct json *json, struct slice *ret_text) {
     uint8_t c = json_peek(json);
     if (c == '"') return json_take_string(json, ret_text);
     if (!json_is_digit(c) && is_not_a_number(json)) return STATUS_NOT_A_NUMBER;
     if (c != '-' && !json_is_digit(c)) return other_kind(json);
-    const uint8_t *start = json->at;
-    (void)skip_one_of(json, '-', '-');
-    if (!skip_one_of(json, '0', '0') && !skip_digits(json)) return STATUS_BAD_FORMAT;
-    if (skip_one_of(json, '.', '.') && !skip_digits(json)) return STATUS_BAD_FORMAT;
-    if (skip_one_of(json, 'e', 'E')) {
-        (void)skip_one_of(json, '+', '-');
-        if (!skip_digits(json)) return STATUS_BAD_FORMAT;
-    }
-    *ret_text = slice_of(start, (size_t)(json->at - start));
+    const uint8_t *at = json->at;
+    if (!json_pass_number(&at, json->end)) return STATUS_BAD_FORMAT;
+    *ret_text = slice_of(json->at, (size_t)(at - json->at));
+    json->at += ret_text->bytes;
     return STATUS_OK;
 }
 

@@ -1,5 +1,5 @@
 wire_lib = static_library('wire',
-  'about.c', 'block.c', 'certificate.c', 'checkpoint.c', 'field.c', 'frame.c', 'genesis.c', 'handover.c', 'handover_file.c',
+  'about.c', 'block.c', 'certificate.c', 'checkpoint.c', 'field.c', 'frame.c', 'genesis.c', 'genesis_text.c', 'handover.c', 'handover_file.c',
   'hashed_item.c', 'header.c', 'history.c', 'item.c', 'item_path.c', 'later.c', 'line.c', 'log_piece.c', 'notice.c', 'presence.c',
   'proof.c', 'readiness.c', 'record.c', 'renewal.c', 'report.c', 'roster.c', 'roster_file.c', 'snapshot.c', 'snapshot_file.c',
   'successor.c', 'terms.c', 'topic.c', 'vote.c',

@@ -5,8 +5,8 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "codec/encoding.h"
 #include "crypto/sha256.h"
+#include "home/encoding.h"
 
 enum { BOUNCER_KEYS_FILE_BYTES_MAX = 65536 };
 
@@ -25,11 +25,9 @@ static struct slice bouncer_strip_line(struct slice line) {
 }
 
 void bouncer_keys_parse(struct bouncer_keys *keys, struct slice text) {
-    static const char byte_order_mark[3] = {'\xef', '\xbb', '\xbf'};
-    size_t begin = text.bytes >= 3 && memcmp(text.data, byte_order_mark, 3) == 0 ? 3 : 0;
     keys->count = 0;
     keys->failure[0] = '\0';
-    for (size_t end = begin, number = 1; begin < text.bytes; begin = ++end, number++) {
+    for (size_t begin = 0, end = 0, number = 1; begin < text.bytes; begin = ++end, number++) {
         while (end < text.bytes && text.data[end] != '\n') end++;
         struct slice line = bouncer_strip_line(slice_of(text.data + begin, end - begin));
         if (bouncer_is_key(line) && keys->count < BOUNCER_KEYS_MAX)
@@ -44,19 +42,16 @@ void bouncer_keys_parse(struct bouncer_keys *keys, struct slice text) {
 }
 
 static int bouncer_keys_load(struct bouncer_keys *keys) {
-    char text[BOUNCER_KEYS_FILE_BYTES_MAX], decoded[BOUNCER_KEYS_FILE_BYTES_MAX];
+    char text[BOUNCER_KEYS_FILE_BYTES_MAX];
     FILE *file = fopen(keys->path, "re");
     if (file == NULL) return errno;
     size_t bytes = fread(text, 1, sizeof text, file);
     int error = ferror(file) ? errno : bytes == sizeof text ? EFBIG : 0;
     (void)fclose(file);
-    /* PowerShell writes UTF-16. */
-    size_t decoded_bytes = 0;
-    bool is_decoded =
-        encoding_decode_all(slice_of(text, bytes), decoded, sizeof decoded, &decoded_bytes) == STATUS_OK;
-    if (error == 0) bouncer_keys_parse(keys, is_decoded ? slice_of(decoded, decoded_bytes) : slice_of(text, bytes));
-    explicit_bzero(decoded, sizeof decoded);
-    explicit_bzero(text, bytes);
+    const char *refusal = error == 0 ? encoding_decode(text, sizeof text, &bytes) : NULL;
+    if (error == 0) bouncer_keys_parse(keys, slice_of(text, refusal == NULL ? bytes : 0));
+    if (refusal != NULL) (void)snprintf(keys->failure, sizeof keys->failure, "%s", refusal);
+    explicit_bzero(text, sizeof text);
     return error;
 }
 

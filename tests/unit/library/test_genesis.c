@@ -1,4 +1,4 @@
-/* Tests of credimus_genesis_read: held against the reader that members use, on what members write and on what is made of that
+/* Tests of credimus_genesis_read: held against members, which parse the file with Jansson first, on what members write and on what is made of that
  * by changing a few bytes. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -149,11 +149,11 @@ static void a_group_file_gives_its_genesis(void **state) {
 }
 
 /* UTF-16 of a text in which '#' stands for U+00E9, '%' for U+1F600, and '?' for half of that. */
-static struct slice in_utf16(const char *text, bool is_little, bool is_marked, uint8_t *buffer) {
+static struct slice in_utf16(const char *text, bool is_little, uint8_t *buffer) {
     struct writer writer = writer_of(buffer, TEXT_BYTES_MAX);
     uint16_t units[TEXT_BYTES_MAX / 8];
     size_t count = 0;
-    if (is_marked) units[count++] = 0xfeff;
+    units[count++] = 0xfeff;
     for (; *text != '\0'; text++) {
         assert_true(count + 2 <= sizeof units / sizeof units[0]);
         if (*text == '%') units[count++] = 0xd83d;
@@ -164,7 +164,7 @@ static struct slice in_utf16(const char *text, bool is_little, bool is_marked, u
     return writer_slice(&writer);
 }
 
-static void saved_with_a_mark_or_as_utf16_then_judged_alike(void **state) {
+static void saved_as_utf16_then_read_by_members_and_named_by_the_library(void **state) {
     static const struct {
         const char *before, *after;
         bool accepted;
@@ -176,7 +176,8 @@ static void saved_with_a_mark_or_as_utf16_then_judged_alike(void **state) {
         {"{\"credimus_group\": 1, \"genesis\": ", ", \"handovers\": \"?\"}", false},
     };
     static char genesis[TEXT_BYTES_MAX], text[2 * TEXT_BYTES_MAX];
-    static uint8_t wide[TEXT_BYTES_MAX];
+    static uint8_t wide[TEXT_BYTES_MAX], out[CREDIMUS_GENESIS_SIZE];
+    size_t size;
     struct slice inside = written_by_successor(genesis);
     (void)state;
     (void)snprintf(text, sizeof text, "\xef\xbb\xbf%.*s", (int)inside.bytes, genesis);
@@ -184,9 +185,12 @@ static void saved_with_a_mark_or_as_utf16_then_judged_alike(void **state) {
     assert_false(both_accept(slice_of(text, 3)));
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         (void)snprintf(text, sizeof text, "%s%.*s%s", rows[i].before, (int)inside.bytes, genesis, rows[i].after);
-        for (unsigned form = 0; form < 4; form++) {
-            struct slice file = in_utf16(text, form % 2 == 0, form < 2, wide);
-            if (both_accept(file) != rows[i].accepted) fail_msg("row %zu, form %u", i, form);
+        for (unsigned form = 0; form < 2; form++) {
+            struct slice file = in_utf16(text, form == 0, wide);
+            if ((member_reads(file, out, &size) == STATUS_OK) != rows[i].accepted)
+                fail_msg("row %zu, form %u", i, form);
+            assert_int_equal(credimus_genesis_read((const char *)file.data, file.bytes, out, sizeof out, &size),
+                             STATUS_WIDE_ENCODING);
             assert_false(both_accept(slice_of(file.data, file.bytes - 1)));
         }
     }
@@ -379,7 +383,7 @@ int main(void) {
         cmocka_unit_test(what_members_write_then_the_same_canonical_form),
         cmocka_unit_test(a_group_file_with_newcomers_gives_its_genesis),
         cmocka_unit_test(a_group_file_gives_its_genesis),
-        cmocka_unit_test(saved_with_a_mark_or_as_utf16_then_judged_alike),
+        cmocka_unit_test(saved_as_utf16_then_read_by_members_and_named_by_the_library),
         cmocka_unit_test(files_edited_by_hand_then_judged_alike),
         cmocka_unit_test(bytes_changed_at_random_then_never_more_than_members_accept),
         cmocka_unit_test(too_small_a_buffer_or_none_of_the_text_then_refused),

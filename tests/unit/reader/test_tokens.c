@@ -36,18 +36,6 @@ static void document_comes_as_tokens(void **state) {
     assert_string_equal(shape, "{k[nntf0s]k{}}");
 }
 
-static void marks_and_encodings_of_other_programs_change_nothing(void **state) {
-    static const char marked[] = "\xef\xbb\xbf{\"a\":1}";
-    static const char wide[] = "\xff\xfe{\0\"\0a\0\"\0:\0"
-                               "1\0}";
-    char shape[64];
-    (void)state;
-    assert_int_equal(shape_of_bytes(slice_of(marked, sizeof marked - 1), shape), STATUS_OK);
-    assert_string_equal(shape, "{kn}");
-    assert_int_equal(shape_of_bytes(slice_of(wide, sizeof wide), shape), STATUS_OK);
-    assert_string_equal(shape, "{kn}");
-}
-
 static void texts_are_decoded_and_numbers_keep_their_digits(void **state) {
     static const char text[] =
         "[\"\\\"\\\\\\/\\b\\f\\n\\r\\t\\u0041\\u00e9\\u20ac\\uD83D\\uDE00\",0.10000000000000000000000001]";
@@ -229,17 +217,18 @@ static void text_beyond_the_limit_is_given_up(void **state) {
     free(text);
 }
 
-static void token_may_lie_across_the_end_of_the_buffer(void **state) {
-    static const char document[] = "[-2.5e+3,true,\"\xf0\x9f\x98\x80\\ud83d\\ude00\"]";
-    static char text[TOKENS_BUFFER_BYTES + sizeof document];
+static void long_text_is_cut_between_characters(void **state) {
+    static char text[TOKENS_TEXT_BYTES_MAX + 32];
     char shape[64];
     (void)state;
-    for (size_t before = 0; before < sizeof document; before++) {
-        memset(text, ' ', sizeof text);
-        memcpy(text + TOKENS_BUFFER_BYTES - before, document, sizeof document);
+    for (size_t room = 0; room < 6; room++) {
+        const size_t plain = TOKENS_TEXT_BYTES_MAX - 1 - room;
+        memset(text, 'a', sizeof text);
+        text[0] = '"';
+        (void)snprintf(text + 1 + plain, 16, "%s", "\\ud83d\\ude00b\"");
         assert_int_equal(shape_of(text, shape), STATUS_OK);
-        assert_string_equal(shape, "[nts]");
-        assert_true(tokens_text_is(&tokens, "\xf0\x9f\x98\x80\xf0\x9f\x98\x80"));
+        assert_int_equal(tokens.text_bytes, room < 4 ? plain : plain + room);
+        assert_int_equal(tokens.text_cut, room < 5);
     }
 }
 
@@ -265,7 +254,6 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lenient_tokens_replace_what_no_string_may_hold),
         cmocka_unit_test(document_comes_as_tokens),
-        cmocka_unit_test(marks_and_encodings_of_other_programs_change_nothing),
         cmocka_unit_test(texts_are_decoded_and_numbers_keep_their_digits),
         cmocka_unit_test(what_is_no_json_is_refused),
         cmocka_unit_test(nul_byte_is_refused_wherever_it_stands),
@@ -277,7 +265,7 @@ int main(void) {
         cmocka_unit_test(number_of_many_digits_is_refused),
         cmocka_unit_test(skipping_passes_over_whole_values_and_still_judges_them),
         cmocka_unit_test(text_beyond_the_limit_is_given_up),
-        cmocka_unit_test(token_may_lie_across_the_end_of_the_buffer),
+        cmocka_unit_test(long_text_is_cut_between_characters),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -10,20 +10,20 @@
 #include <unistd.h>
 
 #include "crypto/sha256.h"
+#include "home/encoding.h"
 #include "home/owner.h"
 #include "text/scan.h"
 
 #define BACKUP_ATTRIBUTE "user.credimus.sha256"
 enum { BACKUP_HEAD_BYTES = 4096, BACKUP_PIECE_BYTES = 16384, BACKUP_COPIES_MAX = 100000 };
 
-/* The file is a stranger's, so this parses nothing. Without its zeros, a header in UTF-16 reads the same. */
+/* The file is a stranger's, so this parses nothing. A beginning that can't be decoded may be a table's. */
 static bool backup_is_table(int file) {
-    uint8_t head[BACKUP_HEAD_BYTES];
-    const ssize_t bytes = pread(file, head, sizeof head, 0);
-    size_t kept = 0;
-    for (ssize_t i = 0; i < bytes; i++)
-        if (head[i] != 0) head[kept++] = head[i];
-    return scan_has(slice_of(head, kept), "outcome") || scan_has(slice_of(head, kept), "one_in");
+    char head[2 * BACKUP_HEAD_BYTES];
+    const ssize_t got = pread(file, head, BACKUP_HEAD_BYTES, 0);
+    size_t bytes = got > 0 ? (size_t)got : 0;
+    return encoding_decode(head, sizeof head, &bytes) != NULL || scan_has(slice_of(head, bytes), "outcome") ||
+           scan_has(slice_of(head, bytes), "one_in");
 }
 
 /* `ret_found` gets the file's hash, unless it can't be read. */

@@ -98,13 +98,12 @@ static void feed_add_header(struct feed_server *server, const char *line) {
     CHECK(server->headers != NULL);
 }
 
-/* The one line of the file, without a byte-order mark or a line end. NULL: it holds something else. */
+/* The one line of the file, without its end. NULL: it holds something else. */
 static const char *feed_secret_line(char *text, size_t bytes) {
     while (bytes > 0 && (unsigned char)text[bytes - 1] <= ' ') bytes--;
     text[bytes] = '\0';
     for (size_t i = 0; i < bytes; i++)
         if ((unsigned char)text[i] < ' ') return NULL;
-    if (strncmp(text, "\xef\xbb\xbf", 3) == 0) text += 3;
     return text[0] != '\0' ? text : NULL;
 }
 
@@ -134,13 +133,14 @@ static enum status feed_load_secret(struct feed_server *server, const char *path
     struct config_detail detail;
     size_t bytes;
     enum status status = file_read(path, true, text, SECRET_BYTES_MAX, &bytes, &detail);
-    if (status != STATUS_OK) return importer_fail(server->importer, status, "%s", detail.text);
-    const char *secret = feed_secret_line(text, bytes);
+    if (status == STATUS_OK) status = file_decode(path, text, SECRET_BYTES_MAX, &bytes, &detail);
+    const char *secret = status == STATUS_OK ? feed_secret_line(text, bytes) : NULL;
     if (secret != NULL) feed_use_secret(server, secret);
     crypto_wipe(text, sizeof text);
     if (secret != NULL) return STATUS_OK;
-    return importer_fail(server->importer, STATUS_BAD_FORMAT,
-                         "%s must hold the token or password on a single line, in UTF-8", path);
+    if (status != STATUS_OK) return importer_fail(server->importer, status, "%s", detail.text);
+    return importer_fail(server->importer, STATUS_BAD_FORMAT, "%s must hold the token or password on a single line",
+                         path);
 }
 
 /* libcurl verifies certificates and host names, and follows no redirects, unless it is told otherwise. */
@@ -316,6 +316,8 @@ static bool feed_judge_body(struct feed_server *server, struct feed_page *page, 
     const struct blame *blame = &server->tokens.blame;
     if (page->bytes == 0) return feed_fail(failure, STATUS_UNAVAILABLE, "the answer is empty");
     if (feed_serves_files(server)) return feed_judge_file(page, failure);
+    if (unpack_encoding(&page->text, &page->bytes, &server->tokens.blame) != STATUS_OK)
+        return feed_fail(failure, STATUS_BAD_FORMAT, "%s", blame->text);
     tokens_init(&server->tokens, slice_of(page->text, page->bytes));
     enum status status = server->dialect->read(&server->tokens, &page->envelope);
     if (status == STATUS_OK) return true;

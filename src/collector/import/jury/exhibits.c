@@ -399,7 +399,6 @@ enum status exhibits_read(struct importer *importer, const struct exhibits_reque
     struct slice text = slice_of(input->text, input->bytes);
     struct blame blame = {0};
     uint32_t ids;
-    (void)scan_prefix(&text, "\xef\xbb\xbf");
     if (text.bytes == 0) return importer_fail(importer, STATUS_MISSING, "%s is empty", input->name);
     const enum status status =
         scan_begins(scan_trim(text), "[{")

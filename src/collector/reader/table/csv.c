@@ -4,9 +4,7 @@
 #include <endian.h>
 
 struct csv csv_of(char *text, size_t bytes) {
-    struct csv csv = {text, text + bytes, 1, ',', false, false};
-    if (bytes >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) csv.at += 3;
-    return csv;
+    return (struct csv){text, text + bytes, 1, ',', false, false};
 }
 
 static bool at_break(const char *at, const char *end, char separator) {

@@ -29,7 +29,7 @@ struct csv_record {
     struct slice fields[CSV_FIELDS_MAX]; /* the first `count` are set */
 };
 
-/* A byte order mark at the start is skipped. `text` must outlive the records. */
+/* `text` must outlive the records. */
 struct csv csv_of(char *text, size_t bytes);
 /* The next record; empty lines are skipped. STATUS_NOT_FOUND at the end. STATUS_BAD_FORMAT: a stray quote,
  * STATUS_TRUNCATED: a quote that is never closed, STATUS_TOO_MANY: fields; `csv->line` is then the record's line. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "codec/utf8.h"
 #include "reader/echo.h"
 #include "reader/field/typed.h"
 #include "text/plain.h"
@@ -248,7 +249,8 @@ static void detections_take_row(struct detections *log, char *line, size_t bytes
 
 enum status detections_take(struct detections *log, char *line, size_t bytes, struct text *sightings,
                             struct blame *ret_blame) {
-    struct slice whole = slice_of(line, bytes);
+    struct slice whole = utf8_unmarked(slice_of(line, bytes));
+    line += bytes - whole.bytes;
     (void)scan_suffix(&whole, "\r");
     const struct slice text = scan_trim(whole);
     log->line++;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "codec/json_scalar.h"
 #include "codec/utf8.h"
 #include "reader/table/sheet.h"
 #include "text/scan.h"
@@ -17,22 +18,12 @@ struct json_lines {
     struct slice between[CSV_FIELDS_MAX + 1]; /* what stands before each value, and after the last */
 };
 
-static inline const uint8_t *json_lines_skip_digits(const uint8_t *at) {
-    const uint8_t *first = at;
-    while (*at >= '0' && *at <= '9') at++;
-    return at > first ? at : NULL;
-}
-
-static inline const uint8_t *json_lines_skip_bare(const uint8_t *at) {
+static inline const uint8_t *json_lines_skip_bare(const uint8_t *at, const uint8_t *end) {
     if (*at > '9') {
         const char *word = *at == 't' ? "true" : *at == 'f' ? "false" : "null";
         return strncmp((const char *)at, word, strlen(word)) == 0 ? at + strlen(word) : NULL;
     }
-    at += *at == '-';
-    at = *at == '0' ? at + 1 : json_lines_skip_digits(at);
-    if (at != NULL && *at == '.') at = json_lines_skip_digits(at + 1);
-    if (at != NULL && (*at | 0x20) == 'e') at = json_lines_skip_digits(at + 1 + (at[1] == '-' || at[1] == '+'));
-    return at;
+    return json_pass_number(&at, end) ? at : NULL;
 }
 
 static const uint8_t *json_lines_skip_string(const uint8_t *at) {
@@ -43,14 +34,14 @@ static const uint8_t *json_lines_skip_string(const uint8_t *at) {
     return at + 1;
 }
 
-static bool json_lines_learn(const uint8_t *at, struct json_lines *ret_form) {
+static bool json_lines_learn(const uint8_t *at, const uint8_t *end, struct json_lines *ret_form) {
     const uint8_t *from = at;
     uint32_t count = 0, depth = 0;
     for (bool is_value = false; *at != '\n';) {
         const bool is_scalar = *at == '\0' || strchr("{}:, \r", *at) == NULL;
         const uint8_t *next = !is_scalar   ? at + 1
                               : *at == '"' ? json_lines_skip_string(at)
-                                           : json_lines_skip_bare(at);
+                                           : json_lines_skip_bare(at, end);
         if (next == NULL || (depth == 0 && count > 0 && *at > ' ')) return false;
         if (is_scalar && is_value) {
             if (count == ret_form->fields) return false;
@@ -93,7 +84,7 @@ static inline const uint8_t *json_lines_put_value(const uint8_t *at, const uint8
             return *out != NULL ? to : NULL;
         }
     } else {
-        to = json_lines_skip_bare(at);
+        to = json_lines_skip_bare(at, end);
         if (to == NULL || *at == 'n') return to;
     }
     if (to - from <= JSON_LINES_BLOCK && end - from >= JSON_LINES_BLOCK)
@@ -126,7 +117,8 @@ static char *json_lines_put_all(const struct json_lines *form, const uint8_t *at
 char *json_lines_as_table(struct slice text, uint32_t fields, size_t *ret_bytes) {
     struct json_lines form = {.fields = fields};
     const uint8_t *last = scan_begins(text, "{") ? memrchr(text.data, '\n', text.bytes) : NULL;
-    if (last == NULL || fields == 0 || fields > CSV_FIELDS_MAX || !json_lines_learn(text.data, &form)) return NULL;
+    if (last == NULL || fields == 0 || fields > CSV_FIELDS_MAX || !json_lines_learn(text.data, last, &form))
+        return NULL;
     const size_t rest = text.bytes - (size_t)(++last - text.data);
     char *table = malloc(text.bytes + JSON_LINES_BLOCK + 1);
     uint8_t *unended = malloc(rest + 1);
