@@ -238,7 +238,10 @@ def mistakes_are_named(reader: Reader) -> None:
     reader.fails("chmod", *server.options, "--auth", path)
     assert server.requests == []
     reader.fails("access denied", *server.options, "--auth", reader.secret("wrong"))
-    reader.run(*server.options, "--auth", reader.secret("sesame"), objects=0)
+    reader.run(*server.options, "--auth", path := reader.secret("sesame"), objects=0)
+    with open(path, "w", encoding="utf-16") as file:
+        file.write("sesame\r\n")
+    reader.run(*server.options, "--auth", path, objects=0)
 
 
 def misp_is_read_once_and_then_followed(reader: Reader) -> None:

@@ -72,7 +72,8 @@ def lines_arrive_while_the_pipe_is_open_and_outlast_bad_ones(cluster: Cluster) -
 
 def a_table_keeps_its_header(cluster: Cluster) -> None:
     pipe = Pipe(cluster, "--json")
-    pipe.write('"TOA5","pier"\n"TIMESTAMP","RECORD","BattV","Level"\n"TS","RN","Volts","meters"\n"","","Smp","Avg"\n')
+    pipe.write('\ufeff"TOA5","pier"\n')
+    pipe.write('"TIMESTAMP","RECORD","BattV","Level"\n"TS","RN","Volts","meters"\n"","","Smp","Avg"\n')
     pipe.write('"2026-03-01 12:00:00",0,12.6,1.5\n')
     pipe.await_values("1.5")
     pipe.write('"2026-03-01 12:01:00",1,12.6,"NAN"\n"2026-03-01 12:02:00",2,12.6,1.6\n')

@@ -163,8 +163,14 @@ static void a_line_may_have_a_remark_a_zone_and_a_finer_time(void **state) {
     }
 }
 
+static void a_byte_order_mark_is_no_part_of_the_first_event(void **state) {
+    (void)state;
+    assert_string_equal(detections_test_of("", "\xef\xbb\xbf" OUTSIDE), OUTSIDE "\n");
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup(a_byte_order_mark_is_no_part_of_the_first_event, detections_test_reset),
         cmocka_unit_test_setup(suricata_accuses_only_who_came_from_outside, detections_test_reset),
         cmocka_unit_test_setup(suricata_repeats_no_list_and_no_mere_notice, detections_test_reset),
         cmocka_unit_test_setup(fields_that_are_not_used_spoil_nothing, detections_test_reset),
