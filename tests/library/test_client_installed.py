@@ -101,7 +101,7 @@ def check_sensors(libraries: Path) -> None:
     """Linked statically, beside the program that speaks HTTP by itself."""
     archives = libraries / "libcredimus-client.a", libraries / "libcredimus.a"
     rest = [word for word in flags_of("credimus", "--static") + flags_of("libcurl", "jansson") if word != "-lcredimus"]
-    sensor = compiled("client/sensor.c", *archives, *rest)
+    sensor = compiled("client/sensor.c", *archives, *rest, "-lunistring")
     assert "libcredimus" not in run("readelf", "-d", sensor)
     ask = compiled("ask/ask.c", "-std=gnu17", *flags_of("credimus", "libcurl"))
     with Cluster(4) as cluster:

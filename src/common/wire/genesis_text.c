@@ -260,14 +260,14 @@ static const struct genesis_field fields[] = {
     {"created", field_created, "must be a time like 2026-01-02T03:04:05.000006Z"},
     {"threshold", field_threshold, "must be a string with a fraction like 3/4, above 2/3 and at most 1"},
     {"members", field_members, "must be an array of at most 256 objects, each with a name and a key"},
-    {"state_bytes_max", field_state_bytes, "must be an integer from 2^20 to 2^36"},
+    {"state_bytes_max", field_state_bytes, "must be an integer from 1048576 to 68719476736"},
     {"vacant", field_vacant, "must be an integer from 0 to 255"},
     {"rules", field_rules, GENESIS_COUNT_RULE},
     {"after", field_after, "must be an object"},
     {"engine", field_engine, "must be \"native\" or \"cometbft\""},
 };
 static const struct genesis_form genesis_form = {fields, sizeof fields / sizeof fields[0], 6};
-_Static_assert(MEMBERS_MAX == 256 && STATE_BYTES_MIN == 1 << 20 && STATE_BYTES_MAX == UINT64_C(1) << 36,
+_Static_assert(MEMBERS_MAX == 256 && STATE_BYTES_MIN == 1048576 && STATE_BYTES_MAX == 68719476736,
                "as the rules say");
 
 static enum status genesis_scan_object(struct genesis_json *json, struct genesis *ret_genesis) {
