@@ -22,7 +22,7 @@ from typing import NamedTuple
 
 from groups import Cluster, address, cpu_seconds, free_base_port, print_rounds
 
-WARM_UP = 100  # the ledger's write-ahead log has then reached its size
+WARM_UP = 600  # the ledger's logs have then reached their sizes
 ETCD_NODES = 3
 
 

@@ -73,7 +73,7 @@ fuzz_targets = {
   'fuzz_tokens': {'sources': [], 'dependencies': [reader_dep, jansson]},
   'fuzz_typed': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_vote': {'sources': [], 'dependencies': [wire_dep]},
-  'fuzz_wal': {'sources': [], 'dependencies': [ledger_dep]},
+  'fuzz_redo': {'sources': [], 'dependencies': [ledger_dep]},
 }
 foreach name, target : fuzz_targets
   test(name,

@@ -34,6 +34,10 @@ def fill_with_zeros(log: str, chance: random.Random) -> None:
         file.write(bytes(size))
 
 
+def zero_the_redo_log(log: str, chance: random.Random) -> None:
+    fill_with_zeros(log.replace("-wal", "-redo"), chance)
+
+
 def put_older_copy(log: str, chance: random.Random) -> None:
     ledger = log.removesuffix("-wal")
     for file in glob.glob(ledger + "*"):
@@ -103,7 +107,8 @@ def main() -> None:
         question = cluster.members[0].ask(
             title="Is it raining?", hypotheses=["yes", "no"], mode="pool", cap=1000, decide_at=10000
         )
-        for number, harm in enumerate([nothing, flip_a_bit, cut, remove, fill_with_zeros, put_older_copy]):
+        harms = [nothing, flip_a_bit, cut, remove, fill_with_zeros, zero_the_redo_log, put_older_copy]
+        for number, harm in enumerate(harms):
             harmed(cluster, cluster.members[1 + number % 3], question, harm, chance)
         cluster.settle()
 

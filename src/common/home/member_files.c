@@ -50,6 +50,7 @@ const struct member_file member_files[] = {
 
     {"ledger.db", KEPT_DATABASE | FILE_OF_CHAIN, FORM_PART, REMEDY_LEDGER, NULL},
     {"ledger.db-wal", DERIVED | FILE_WATCHED, FORM_PART, REMEDY_LEDGER, NULL},
+    {"ledger.db-redo", DERIVED | FILE_WATCHED, FORM_PART, REMEDY_LEDGER, NULL},
     {"sightings.db", KEPT_DATABASE, FORM_ANY, "restart the member; its bans stay, but lose their hosts", "bans-begun"},
     {"sources.db", KEPT_DATABASE, FORM_ANY, "restart the member; each source returns with its next run", NULL},
     {"taxii.db", KEPT_DATABASE, FORM_ANY, "see docs/clients/taxii.md", NULL},

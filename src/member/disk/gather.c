@@ -14,7 +14,7 @@ enum { GATHER_BYTES_MAX = 127 * 1024 };
  * fold of such commits adds to a database. */
 enum { GATHER_FINE_LOG_BYTES = 4 * 1024 * 1024, GATHER_FINE_GROWTH_BYTES = 512 * 1024 };
 /* Between two pages of a WAL. */
-enum { GATHER_FRAME_HEADER_BYTES = 24 };
+enum { GATHER_FRAME_HEADER_BYTES = 24, GATHER_FRAME_BYTES_MAX = GATHER_FRAME_HEADER_BYTES + 64 * 1024 };
 
 struct gather_range {
     sqlite3_int64 from, to;
@@ -29,6 +29,8 @@ struct gather {
     sqlite3_int64 fine_below;   /* up to here, the file grows by blocks */
     sqlite3_int64 at;
     int bytes;
+    sqlite3_int64 written_to;    /* the end of the latest write */
+    sqlite3_int64 padding_below; /* up to here, SQLite may finish a WAL's last frame after the commit's sync */
     struct gather_range run;   /* the latest reads that followed each other */
     struct gather_range ahead; /* was read before it was asked for */
     uint8_t *data;             /* the `bytes` to be written `at`, or else what is `ahead` */
@@ -75,11 +77,16 @@ static int gather_write(sqlite3_file *file, const void *data, int bytes, sqlite3
     }
     memcpy(gather->data + gather->bytes, data, (size_t)bytes);
     gather->bytes += bytes;
-    return SQLITE_OK;
+    /* No sync would report the failure of a write that may be padding. */
+    if (at != gather->written_to) gather->padding_below = 0;
+    gather->written_to = at + bytes;
+    return at < gather->padding_below ? gather_flush(file) : SQLITE_OK;
 }
 
 static int gather_sync(sqlite3_file *file, int flags) {
     struct gather *gather = gather_of(file);
+    if (gather->database != file && !gather_of(gather->database)->skips_syncs)
+        gather->padding_below = gather->written_to + GATHER_FRAME_BYTES_MAX;
     int code = gather_flush(file);
     if (gather->database == file) gather->fine_below = gather->reached + GATHER_FINE_GROWTH_BYTES;
     if (code != SQLITE_OK || gather_of(gather->database)->skips_syncs) return code;
@@ -122,6 +129,18 @@ static int gather_size(sqlite3_file *file, sqlite3_int64 *ret_bytes) {
     return code == SQLITE_OK ? gather_of(file)->plain->xFileSize(file, ret_bytes) : code;
 }
 
+/* A database that is not synced can be made again. */
+static int gather_characteristics(sqlite3_file *file) {
+    const struct gather *gather = gather_of(file);
+    const int plain = gather->plain->xDeviceCharacteristics(file);
+    return gather_of(gather->database)->skips_syncs ? plain : plain & ~SQLITE_IOCAP_POWERSAFE_OVERWRITE;
+}
+
+static int gather_sector_bytes(sqlite3_file *file) {
+    (void)file;
+    return GATHER_BLOCK_BYTES;
+}
+
 static int gather_close(sqlite3_file *file) {
     struct gather *gather = gather_of(file);
     int flushed = gather_flush(file), closed = gather->plain->xClose(file);
@@ -140,7 +159,9 @@ static int gather_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, i
                         .database = flags & SQLITE_OPEN_WAL ? sqlite3_database_file_object(name) : file,
                         .fine_below = flags & SQLITE_OPEN_WAL ? GATHER_FINE_LOG_BYTES : GATHER_FINE_GROWTH_BYTES,
                         .data = malloc(GATHER_BYTES_MAX)};
-    if (gather->data == NULL) return SQLITE_OK; /* the plain file will do */
+    if (gather->data == NULL) return SQLITE_NOMEM; /* SQLite closes the plain file */
+    gather->methods.xDeviceCharacteristics = gather_characteristics;
+    gather->methods.xSectorSize = gather_sector_bytes;
     gather->methods.xWrite = gather_write;
     gather->methods.xSync = gather_sync;
     gather->methods.xRead = gather_read;

@@ -2,6 +2,9 @@
  * commit, and one more when it folds the WAL; with this VFS a small commit takes one in all, and adjacent pages of a WAL are
  * read together too. The bytes in the files are the same.
  *
+ * It also tells SQLite that a power cut may spoil the whole of each block that is being written. SQLite then pads each commit to the
+ * end of a block, and logs all pages that share one (https://www.sqlite.org/psow.html).
+ *
  * Invariant: gathered bytes reach the file before anything else is done with it. A failed write may therefore be
  * reported by the sync, with the write's error code. So connections must use synchronous=FULL, and locking_mode=EXCLUSIVE,
  * under which every fold is complete and ends in a sync. */

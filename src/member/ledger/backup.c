@@ -1,5 +1,5 @@
-/* Copies a ledger (ledger/backup.h). Under the lock: copy the file, then the WAL, merge them, and add the bodies from
- * segments. Then check the copy and give it its name.
+/* Copies a ledger (ledger/backup.h). Under the lock: copy the redo log, the file, and then the WAL, merge them, and add the
+ * bodies from segments. A filing meanwhile voids the copied records, and is in the WAL. Then check the copy and give it its name.
  *
  * SQLite restarts the WAL in place after a complete fold. While the lock is held that can happen only once, for an
  * earlier fold; the header's salts then change, and the WAL is copied again. */
@@ -16,8 +16,7 @@
 #include <unistd.h>
 
 #include "home/owner.h"
-#include "ledger/database.h"
-#include "ledger/detail.h"
+#include "ledger/commit.h"
 #include "ledger/folder.h"
 
 enum {
@@ -42,9 +41,7 @@ struct backup_job {
     uint8_t *step; /* STEP_BYTES */
     uint64_t done_bytes;
     uint64_t total_bytes;
-    char source_log[NAME_BYTES];
     char name[NAME_BYTES]; /* the copy's temporary name */
-    char log[NAME_BYTES];
 };
 
 static enum status backup_explain_errno(const struct backup_job *copying, const char *what, int error) {
@@ -137,13 +134,17 @@ static enum status copy_open_log(struct backup_job *copying, int from, int to) {
     return detail_say(copying->detail, STATUS_STALE, "its log is begun anew all the time; try again");
 }
 
-/* A cleanly stopped member has no WAL. */
-static enum status copy_log(struct backup_job *copying) {
+/* A cleanly stopped member has none of these files. */
+static enum status backup_copy_side_file(struct backup_job *copying, const char *suffix,
+                                         enum status (*copy)(struct backup_job *copying, int from, int to)) {
+    char name[NAME_BYTES + 16];
     int to = -1;
-    int from = owner_open(copying->source_log, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+    (void)snprintf(name, sizeof name, "%s%s", copying->copy->source, suffix);
+    int from = owner_open(name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
     if (from < 0) return errno == ENOENT ? STATUS_OK : backup_explain_errno(copying, "opening the log", errno);
-    enum status status = backup_create_file(copying, copying->log, &to);
-    if (status == STATUS_OK) status = copy_open_log(copying, from, to);
+    (void)snprintf(name, sizeof name, "%s%s", copying->name, suffix);
+    enum status status = backup_create_file(copying, name, &to);
+    if (status == STATUS_OK) status = copy(copying, from, to);
     if (to >= 0) (void)close(to);
     (void)close(from);
     return status;
@@ -170,9 +171,12 @@ static enum status copy_both(struct backup_job *copying) {
     struct stat before, after;
     if (fstat(copying->source, &before) != 0) return backup_explain_errno(copying, "reading the ledger", errno);
     copying->total_bytes = size_of(copying->source);
-    TRY(check_size(copying, copying->total_bytes));
+    /* An interrupted rewrite has left a journal, and the file in any size. */
+    TRY(backup_copy_side_file(copying, "-journal", copy_bytes));
+    if (copying->done_bytes == 0) TRY(check_size(copying, copying->total_bytes));
+    TRY(backup_copy_side_file(copying, REDO_SUFFIX, copy_bytes));
     TRY(copy_bytes(copying, copying->source, copying->target));
-    TRY(copy_log(copying));
+    TRY(backup_copy_side_file(copying, "-wal", copy_open_log));
     if (fstat(copying->source, &after) != 0) return backup_explain_errno(copying, "reading the ledger", errno);
     bool still = before.st_mtim.tv_sec == after.st_mtim.tv_sec && before.st_mtim.tv_nsec == after.st_mtim.tv_nsec;
     return detail_say(copying->detail, still ? STATUS_OK : STATUS_STALE,
@@ -180,7 +184,7 @@ static enum status copy_both(struct backup_job *copying) {
 }
 
 /* Folds the WAL into the copy, leaving a single file. It is synced once, when it is finished. */
-static enum status fold_copy(const struct backup_job *copying, struct ledger_copied *copied) {
+static enum status fold_copy(const struct backup_job *copying, struct ledger_copied *copied, bool *ret_is_lagging) {
     static const char TEXT[] =
         "PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON;"
         "PRAGMA synchronous = OFF; PRAGMA journal_mode = DELETE;";
@@ -193,6 +197,7 @@ static enum status fold_copy(const struct backup_job *copying, struct ledger_cop
     if (status == STATUS_OK) status = database_number(database, "PRAGMA application_id", &application);
     if (status == STATUS_OK && application != SCHEMA_APPLICATION_ID) status = STATUS_BAD_FORMAT;
     if (status == STATUS_OK) status = database_version(database, &version);
+    if (status == STATUS_OK) status = database_is_lagging(database, ret_is_lagging);
     if (status == STATUS_OK)
         status = database_number(database, "SELECT coalesce(max(height), 0) FROM height", &copied->height);
     status = detail_explain(copying->detail, status, "reading the copy",
@@ -363,12 +368,21 @@ static enum status give_name(const struct backup_job *copying) {
     return backup_explain_errno(copying, "naming the copy", error);
 }
 
+static enum status backup_copy_and_merge(struct backup_job *copying, struct ledger_copied *copied) {
+    bool is_lagging = false;
+    TRY(copy_both(copying));
+    TRY(fold_copy(copying, copied, &is_lagging));
+    TRY(check_owner(copying, &copied->member));
+    if (is_lagging) {
+        TRY(ledger_file_copy(copying->name, copying->detail));
+        TRY(fold_copy(copying, copied, &is_lagging));
+    }
+    return backup_absorb_segments(copying);
+}
+
 static enum status backup_make_copy(struct backup_job *copying, struct ledger_copied *copied) {
     TRY(backup_lock_source(copying));
-    enum status status = copy_both(copying);
-    if (status == STATUS_OK) status = fold_copy(copying, copied);
-    if (status == STATUS_OK) status = check_owner(copying, &copied->member);
-    if (status == STATUS_OK) status = backup_absorb_segments(copying);
+    const enum status status = backup_copy_and_merge(copying, copied);
     (void)flock(copying->source, LOCK_UN);
     TRY(status);
     TRY(check_copy(copying, copied));
@@ -380,7 +394,7 @@ static enum status backup_make_copy(struct backup_job *copying, struct ledger_co
 }
 
 static void remove_leftovers(const struct backup_job *copying) {
-    static const char *const SUFFIXES[] = {"", "-wal", "-shm", "-journal"};
+    static const char *const SUFFIXES[] = {"", "-wal", "-shm", "-journal", REDO_SUFFIX};
     char name[NAME_BYTES + 16];
     for (size_t i = 0; i < sizeof SUFFIXES / sizeof SUFFIXES[0]; i++) {
         (void)snprintf(name, sizeof name, "%s%s", copying->name, SUFFIXES[i]);
@@ -392,9 +406,7 @@ static enum status name_files(struct backup_job *copying) {
     const struct ledger_copy *copy = copying->copy;
     struct stat found;
     int length = snprintf(copying->name, sizeof copying->name, "%s.%ld.part", copy->path, (long)getpid());
-    int log = snprintf(copying->log, sizeof copying->log, "%s.%ld.part-wal", copy->path, (long)getpid());
-    int source = snprintf(copying->source_log, sizeof copying->source_log, "%s-wal", copy->source);
-    if (length < 0 || log < 0 || source < 0 || (size_t)log >= NAME_BYTES || (size_t)source >= NAME_BYTES)
+    if (length < 0 || length >= NAME_BYTES || strlen(copy->source) >= NAME_BYTES)
         return backup_explain_errno(copying, "copying the ledger", ENAMETOOLONG);
     if (lstat(copy->path, &found) == 0) return detail_say(copying->detail, STATUS_CONFLICT, EXISTS);
     return STATUS_OK;

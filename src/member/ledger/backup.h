@@ -2,7 +2,7 @@
  *
  * The database file changes only when the WAL is folded into it. A backup holds a shared flock on the file, which makes
  * the member defer folding (ledger/fold.h) but never blocks it. The copy is therefore consistent, and includes every
- * commit that was durable when copying of the WAL began. This is not the lock that stops a member from running twice.
+ * commit that was durable when it began. This is not the lock that stops a member from running twice.
  *
  * The copy is written under a temporary name and checked row by row (ledger/check.h) before it gets its final name. An
  * existing file is never replaced, and a failure leaves nothing behind. */

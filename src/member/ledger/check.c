@@ -321,17 +321,9 @@ static void check_find_roster(struct checking *checking, sqlite3_stmt *statement
 }
 
 static enum status read_meta(struct checking *checking, const struct hash *expected) {
-    sqlite3_stmt *statement = NULL;
-    int code = sqlite3_prepare_v2(checking->database,
-                                  "SELECT (SELECT value FROM meta WHERE key = 'chain'), "
-                                  "(SELECT value FROM meta WHERE key = 'member')",
-                                  -1, &statement, NULL);
-    enum status status = database_status(checking->database, code);
-    if (status == STATUS_OK) status = database_row(statement);
-    if (status == STATUS_OK) status = column_hash(statement, 0, &checking->chain);
-    if (status == STATUS_OK) checking->member = column_number(statement, 1);
-    (void)sqlite3_finalize(statement);
-    if (status != STATUS_OK) return status;
+    uint32_t member;
+    TRY(database_owner(checking->database, &checking->chain, &member));
+    checking->member = member;
     return expected == NULL || hash_equal(expected, &checking->chain) ? STATUS_OK : STATUS_WRONG_CHAIN;
 }
 
@@ -340,14 +332,33 @@ static enum status open_to_read(struct checking *checking, const char *path) {
     int code = sqlite3_open_v2(path, &checking->database, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, NULL);
     TRY(database_status(checking->database, code));
     TRY(segment_attach(checking->database, sqlite3_db_filename(checking->database, "main")));
-    TRY(database_execute(checking->database, "PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON; BEGIN"));
     uint64_t application = 0;
-    TRY(database_number(checking->database, "PRAGMA application_id", &application));
+    enum status status =
+        database_execute(checking->database, "PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON; BEGIN");
+    if (status == STATUS_OK) status = database_number(checking->database, "PRAGMA application_id", &application);
+    if (sqlite3_extended_errcode(checking->database) == SQLITE_READONLY_ROLLBACK) return STATUS_BUSY;
+    TRY(status);
     if (application != SCHEMA_APPLICATION_ID) return STATUS_BAD_FORMAT;
     return database_version(checking->database, &checking->version);
 }
 
+/* Its records carry hashes of their own. */
+static enum status check_redo_log(struct checking *checking) {
+    struct redo redo;
+    struct pending writes = {0};
+    bool is_lagging;
+    TRY(redo_init(&redo, sqlite3_db_filename(checking->database, "main")));
+    TRY(database_is_lagging(checking->database, &is_lagging));
+    TRY(database_filing(checking->database, &redo.filing));
+    const enum status status = redo_read(&redo, &writes);
+    pending_clear(&writes);
+    if (status != STATUS_CORRUPT && status != STATUS_NOT_FOUND) return status;
+    if (status == STATUS_CORRUPT || is_lagging) checking_found(checking, "redo log", 0, "the newest commits are lost");
+    return STATUS_OK;
+}
+
 static enum status check_everything(struct checking *checking) {
+    TRY(check_redo_log(checking));
     TRY(checking_walk(checking, "database", "PRAGMA integrity_check", check_structure_row));
     TRY(checking_walk(checking, "leaf", "SELECT bytes FROM leaf WHERE idx = 0", find_keys));
     TRY(checking_walk(checking, "epoch",

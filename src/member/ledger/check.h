@@ -7,6 +7,7 @@
  * - leaf, node: the hash of each leaf and of every complete node;
  * - height: the block's hash, its link to the parent, its finalization, its state record, and the root over the
  * leaves it covers;
+ * - the redo log that a crash has left: the hashes and numbers of its records, which are not counted as rows;
  * - block, vote, certificate, certified, proof: hashes and signatures.
  *
  * Signatures are judged by the keys of the genesis. */
@@ -30,7 +31,8 @@ struct ledger_checked {
 
 /* Reads the whole file and changes nothing. `chain` may be NULL: then the ledger's own is taken. STATUS_OK without
  * findings, STATUS_CORRUPT with any; each is handed to `finding` (which may be NULL). STATUS_NOT_FOUND: no such file.
- * STATUS_LOCKED: a running member has it. STATUS_WRONG_CHAIN, STATUS_BAD_FORMAT, STATUS_VERSION, STATUS_IO.
+ * STATUS_LOCKED: a running member has it. STATUS_BUSY: a rewrite was interrupted, which ledger_open undoes.
+ * STATUS_WRONG_CHAIN, STATUS_BAD_FORMAT, STATUS_VERSION, STATUS_IO.
  * `ret_checked` is filled in whenever STATUS_OK or STATUS_CORRUPT is returned. */
 enum status ledger_check(const char *path, const struct hash *chain, ledger_finding *finding, void *context,
                          struct ledger_checked *ret_checked) MUST_USE;

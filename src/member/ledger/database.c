@@ -8,6 +8,8 @@
 
 #include "base/check.h"
 #include "base/limits.h"
+#include "base/num.h"
+#include "ledger/commit.h"
 #include "wire/frame.h"
 
 enum status database_status(sqlite3 *database, int code) {
@@ -100,15 +102,59 @@ enum status database_number(sqlite3 *database, const char *text, uint64_t *ret_n
 enum status database_version(sqlite3 *database, uint32_t *ret_version) {
     uint64_t version = 0;
     TRY(database_number(database, "PRAGMA user_version", &version));
+    version &= ~(uint64_t)SCHEMA_LAGGING;
     if (version < SCHEMA_VERSION || version > SCHEMA_VERSION_NEWEST) return STATUS_VERSION;
     *ret_version = (uint32_t)version;
     return STATUS_OK;
 }
 
-enum status database_set_version(sqlite3 *database, uint32_t version) {
+static enum status database_change_version(sqlite3 *database, uint32_t kept_bits, uint32_t new_bits) {
     char text[64];
-    (void)snprintf(text, sizeof text, "PRAGMA user_version = %u", version);
+    uint64_t version = 0;
+    TRY(database_number(database, "PRAGMA user_version", &version));
+    (void)snprintf(text, sizeof text, "PRAGMA user_version = %u", ((uint32_t)version & kept_bits) | new_bits);
     return database_execute(database, text);
+}
+
+enum status database_set_version(sqlite3 *database, uint32_t version) {
+    return database_change_version(database, SCHEMA_LAGGING, version);
+}
+
+enum status database_is_lagging(sqlite3 *database, bool *ret_is_lagging) {
+    uint64_t version = 0;
+    TRY(database_number(database, "PRAGMA user_version", &version));
+    *ret_is_lagging = (version & SCHEMA_LAGGING) != 0;
+    return STATUS_OK;
+}
+
+enum status database_set_lagging(sqlite3 *database, bool is_lagging) {
+    return database_change_version(database, ~(uint32_t)SCHEMA_LAGGING, is_lagging ? SCHEMA_LAGGING : 0);
+}
+
+enum status database_owner(sqlite3 *database, struct hash *ret_chain, uint32_t *ret_member) {
+    static const char TEXT[] = "SELECT (SELECT value FROM meta WHERE key = 'chain'), "
+                               "(SELECT value FROM meta WHERE key = 'member')";
+    sqlite3_stmt *statement = NULL;
+    TRY(database_status(database, sqlite3_prepare_v2(database, TEXT, -1, &statement, NULL)));
+    enum status status = database_row(statement);
+    if (status == STATUS_OK) status = column_hash(statement, 0, ret_chain);
+    if (status == STATUS_OK) *ret_member = (uint32_t)num_min_u64(column_number(statement, 1), UINT32_MAX);
+    (void)sqlite3_finalize(statement);
+    return status;
+}
+
+enum status database_filing(sqlite3 *database, struct redo_filing *ret_filing) {
+    static const char TEXT[] = "SELECT (SELECT value FROM meta WHERE key = 'filings'), "
+                               "(SELECT value FROM meta WHERE key = 'redo key')";
+    sqlite3_stmt *statement = NULL;
+    TRY(database_status(database, sqlite3_prepare_v2(database, TEXT, -1, &statement, NULL)));
+    const enum status status = database_row(statement);
+    struct redo_filing filing = {0};
+    if (status == STATUS_OK && column_hash(statement, 1, &filing.key) == STATUS_OK)
+        filing.number = column_number(statement, 0);
+    (void)sqlite3_finalize(statement);
+    if (status == STATUS_OK) *ret_filing = filing;
+    return status;
 }
 
 enum status database_migrate(sqlite3 *database, uint32_t from, uint32_t to) {
@@ -174,9 +220,9 @@ enum status column_signatures(sqlite3_stmt *statement, int column, struct checkp
 }
 
 void ledger_release(struct ledger *ledger) {
-    if (ledger->held == NULL) return;
-    (void)sqlite3_reset(ledger->held);
+    if (ledger->held != NULL) (void)sqlite3_reset(ledger->held);
     ledger->held = NULL;
+    commit_keep_transaction(ledger);
 }
 
 /* Some are prepared already, also if the transaction that migrated was rolled back. */

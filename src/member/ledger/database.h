@@ -12,6 +12,7 @@
 #include "ledger/ledger.h"
 #include "ledger/lost.h"
 #include "ledger/pending.h"
+#include "ledger/redo.h"
 #include "ledger/schema.h"
 #include "ledger/scrub.h"
 #include "ledger/segment.h"
@@ -21,7 +22,7 @@
 
 enum { LEDGER_ERROR_BYTES = 256 };
 
-/* The log's position. A second copy is kept for rollback. */
+/* The log's position. Earlier copies are kept for rollback. */
 struct ledger_position {
     uint64_t height;      /* executed */
     uint64_t epoch, view; /* of that block; 0 if unknown */
@@ -43,20 +44,24 @@ struct ledger {
     int file;           /* the same file, for ledger/fold.h */
     int fold_pages;     /* WAL size that triggers a fold */
     int fold_pages_max; /* the same during a backup */
-    int log_pages;      /* committed to the WAL, and not yet folded */
     sqlite3_stmt *statements[STATEMENT_COUNT];
     sqlite3_stmt *held; /* its columns were handed out; reset by the next call */
     struct ledger_buffer contents;
     struct hash chain;
     uint32_t member;
     bool is_new;
-    bool writing;        /* a transaction is open, holding `pending` */
+    bool writing;        /* there are writes since the last commit */
+    bool has_transaction; /* one has begun, and this room has not ended it */
+    bool is_lagging;     /* the file says that the redo log belongs to it */
+    bool may_append;     /* to the redo log: this run's last filing has succeeded */
+    bool owes_doubt;     /* the next filing stores `doubt`, or that there is none */
     bool height_begun;   /* it holds the next height's leaves or batches, but not its row */
     enum status failure; /* of a write: sticky */
     char error[LEDGER_ERROR_BYTES];
     char doubt[LEDGER_ERROR_BYTES]; /* about the previous run's data: ledger/mend.h */
     struct ledger_position now;
     struct ledger_position committed;
+    struct ledger_position filed;
     uint64_t announced;  /* height of the snapshot being written */
     uint32_t next_chunk; /* of it */
     struct {
@@ -68,7 +73,9 @@ struct ledger {
     struct lost lost;
     uint64_t whole_from; /* no leaf is missing from here on (ledger/gaps.h); 0: not known */
     struct tidy tidy;
-    struct pending pending;
+    struct pending pending; /* since the last commit */
+    struct pending unfiled; /* committed since the last filing */
+    struct redo redo;
     struct cache cache;
     struct segment segment;
     bool owes_sweep; /* of the segments, after pruning */
@@ -104,6 +111,13 @@ enum status database_number(sqlite3 *database, const char *text, uint64_t *ret_n
 /* The schema's version (ledger/schema.h). STATUS_VERSION if it is unknown. */
 enum status database_version(sqlite3 *database, uint32_t *ret_version) MUST_USE;
 enum status database_set_version(sqlite3 *database, uint32_t version) MUST_USE;
+/* Whether a redo log belongs to the file. That is a bit of the version, so that no earlier release opens the tables alone. */
+enum status database_is_lagging(sqlite3 *database, bool *ret_is_lagging) MUST_USE;
+enum status database_set_lagging(sqlite3 *database, bool is_lagging) MUST_USE;
+/* Whose ledger it is. */
+enum status database_owner(sqlite3 *database, struct hash *ret_chain, uint32_t *ret_member) MUST_USE;
+/* The last filing, or zeros. */
+enum status database_filing(sqlite3 *database, struct redo_filing *ret_filing) MUST_USE;
 /* Runs the migrations after `from`, up to `to`. */
 enum status database_migrate(sqlite3 *database, uint32_t from, uint32_t to) MUST_USE;
 

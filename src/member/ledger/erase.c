@@ -3,7 +3,7 @@
 #include "ledger/erase.h"
 
 #include "base/check.h"
-#include "ledger/database.h"
+#include "ledger/commit.h"
 #include "ledger/fold.h"
 
 /* Unlike in a running member, large transactions may spill and temporary data goes to a file. */
@@ -177,7 +177,7 @@ enum status ledger_erase(struct ledger *ledger, const struct ledger_erasure *era
     struct erase_search search = {.ledger = ledger,
                                   .erasure = erasure,
                                   .places = ledger->now.version >= SCHEMA_VERSION_WAITING ? PLACES : WAITING};
-    ledger_release(ledger);
+    TRY(commit_settle(ledger)); /* the redo log has contents too */
     if (!fold_keep_copies_away(ledger)) return STATUS_LOCKED;
     fold_neglect(ledger); /* a fold would release the lock */
     enum status status = database_execute(ledger->database, ERASE_SETTINGS);

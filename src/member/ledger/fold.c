@@ -7,23 +7,13 @@
 
 #include "disk/gather.h"
 #include "ledger/database.h"
-#include "ledger/neighbours.h"
 
 bool fold_keep_copies_away(struct ledger *ledger) { return flock(ledger->file, LOCK_EX | LOCK_NB) == 0; }
 
 void fold_allow_copies(struct ledger *ledger) { (void)flock(ledger->file, LOCK_UN); }
 
-/* The fold goes ahead without them if need be: on a full disk, only a fold makes room in the WAL. */
-static void fold_copy_neighbours(struct ledger *ledger) {
-    enum status status = neighbours_copy(ledger->database, (uint32_t)ledger->log_pages);
-    (void)status;
-}
-
 static enum status fold_now(struct ledger *ledger, int mode) {
-    fold_copy_neighbours(ledger);
-    int code = sqlite3_wal_checkpoint_v2(ledger->database, "main", mode, NULL, NULL);
-    if (code == SQLITE_OK) ledger->log_pages = 0;
-    return database_status(ledger->database, code);
+    return database_status(ledger->database, sqlite3_wal_checkpoint_v2(ledger->database, "main", mode, NULL, NULL));
 }
 
 enum status fold_and_truncate(struct ledger *ledger) { return fold_now(ledger, SQLITE_CHECKPOINT_TRUNCATE); }
@@ -33,7 +23,6 @@ static int on_commit(void *context, sqlite3 *database, const char *name, int pag
     struct ledger *ledger = context;
     (void)database;
     (void)name;
-    ledger->log_pages = pages;
     if (pages < ledger->fold_pages) return SQLITE_OK;
     bool alone = fold_keep_copies_away(ledger);
     if (!alone && pages < ledger->fold_pages_max) return SQLITE_OK;
@@ -55,8 +44,6 @@ void fold_neglect(struct ledger *ledger) { ledger->fold_pages = INT_MAX; }
 
 void fold_before_close(struct ledger *ledger) {
     if (ledger->database == NULL || ledger->file < 0) return;
-    if (fold_keep_copies_away(ledger))
-        fold_copy_neighbours(ledger);
-    else
+    if (!fold_keep_copies_away(ledger))
         (void)sqlite3_db_config(ledger->database, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
 }

@@ -1,8 +1,7 @@
 /* Opening and closing. SQLite's exclusive locking mode ensures that a member never runs, and so signs, twice. Opening
  * also checks the file's structure, and the newest root against its leaves.
  *
- * Durability: WAL with synchronous=FULL, so that a commit is one sync of the log file; ledger/fold.h says when the log
- * is folded back. */
+ * Durability: a commit is one sync, of the redo log or of the WAL (ledger/commit.h). ledger/fold.h says when the WAL is folded back. */
 #include "ledger/ledger.h"
 
 #include <errno.h>
@@ -13,7 +12,7 @@
 #include <unistd.h>
 
 #include "disk/gather.h"
-#include "ledger/database.h"
+#include "ledger/commit.h"
 #include "ledger/detail.h"
 #include "ledger/fold.h"
 #include "ledger/folder.h"
@@ -68,6 +67,7 @@ static enum status connect_database(struct ledger *ledger, const char *path, con
     (void)sqlite3_busy_timeout(ledger->database, BUSY_TIMEOUT_MS);
     enum status status = database_status(ledger->database, code);
     if (status == STATUS_OK) status = database_execute(ledger->database, SETTINGS);
+    if (status == STATUS_OK) status = redo_init(&ledger->redo, sqlite3_db_filename(ledger->database, "main"));
     segment_init(&ledger->segment, sqlite3_db_filename(ledger->database, "main"));
     if (status == STATUS_OK) status = segment_attach(ledger->database, ledger->segment.ledger_path);
     return detail_explain(detail, status, "opening the ledger", sqlite3_errmsg(ledger->database));
@@ -153,18 +153,9 @@ static enum status check_structure(struct ledger *ledger, const struct detail *d
 }
 
 static enum status check_meta(struct ledger *ledger, const struct detail *detail) {
-    static const char TEXT[] = "SELECT (SELECT value FROM meta WHERE key = 'chain'), "
-                               "(SELECT value FROM meta WHERE key = 'member')";
-    sqlite3_stmt *statement = NULL;
-    enum status status =
-        database_status(ledger->database, sqlite3_prepare_v2(ledger->database, TEXT, -1, &statement, NULL));
-    if (status == STATUS_OK) status = database_row(statement);
     struct hash chain;
-    uint64_t member = 0;
-    if (status == STATUS_OK) status = column_hash(statement, 0, &chain);
-    if (status == STATUS_OK) member = column_number(statement, 1);
-    (void)sqlite3_finalize(statement);
-    TRY(detail_explain(detail, status, "reading the ledger's meta table", ""));
+    uint32_t member;
+    TRY(detail_explain(detail, database_owner(ledger->database, &chain, &member), "reading the ledger's meta table", ""));
     if (!hash_equal(&chain, &ledger->chain))
         return detail_explain(detail, STATUS_WRONG_CHAIN, "reading the ledger",
                               "its chain id is not that of the genesis");
@@ -231,53 +222,98 @@ static enum status load_position(struct ledger *ledger, const struct detail *det
     if (status == STATUS_OK) status = ledger_check_position(ledger);
     if (status == STATUS_OK) status = reach_load(ledger);
     if (status == STATUS_OK) status = scrub_load(ledger);
-    ledger->committed = ledger->now;
+    ledger->committed = ledger->filed = ledger->now;
     return detail_explain(detail, status, "loading the log", "the leaves do not give the root of the newest height");
 }
 
-enum status ledger_open(const char *path, const struct hash *chain, uint32_t member, struct ledger **ret_ledger,
-                        char *ret_detail, size_t detail_bytes) {
-    struct detail detail = {ret_detail, detail_bytes};
-    if (detail_bytes > 0) ret_detail[0] = '\0';
-    struct ledger *ledger = calloc(1, sizeof *ledger);
-    if (ledger == NULL) return detail_explain(&detail, STATUS_IO, "opening the ledger", "out of memory");
-    ledger->chain = *chain;
-    ledger->member = member;
-    ledger->file = ledger->segment.file = -1;
-    enum status status = create_file(path, &detail);
-    if (status == STATUS_OK) status = open_lock(ledger, path, &detail);
-    if (status == STATUS_OK) status = connect_database(ledger, path, &detail);
-    if (status == STATUS_OK) mend_log(ledger, path);
-    if (status == STATUS_OK) fold_attend(ledger);
-    if (status == STATUS_OK) status = ledger_recognize_file(ledger, &detail);
-    if (status == STATUS_OK) status = check_structure(ledger, &detail);
-    if (status == STATUS_OK) status = check_meta(ledger, &detail);
-    if (status == STATUS_OK) status = ledger_prepare_all(ledger, &detail);
-    if (status == STATUS_OK) status = load_position(ledger, &detail);
-    if (status != STATUS_OK) {
-        ledger_close(ledger);
-        return status;
-    }
-    /* The last run may have been cut short. */
-    ledger->tidy = (struct tidy){.is_due = true, .has_bodies_gone = ledger->now.base > 1};
-    mend_keep_doubt(ledger);
-    *ret_ledger = ledger;
-    return STATUS_OK;
+static enum status ledger_connect(const char *path, const struct detail *detail, struct ledger **ret_ledger) {
+    struct ledger *ledger = *ret_ledger = calloc(1, sizeof *ledger);
+    if (ledger == NULL) return detail_explain(detail, STATUS_IO, "opening the ledger", "out of memory");
+    ledger->file = ledger->segment.file = ledger->redo.file = -1;
+    TRY(create_file(path, detail));
+    TRY(open_lock(ledger, path, detail));
+    return connect_database(ledger, path, detail);
 }
 
-void ledger_drop_cache(struct ledger *ledger) { (void)sqlite3_db_release_memory(ledger->database); }
+static enum status ledger_load(struct ledger *ledger, const struct detail *detail) {
+    TRY(ledger_prepare_all(ledger, detail));
+    TRY(load_position(ledger, detail));
+    return detail_explain(detail, commit_recover(ledger), "reading the redo log", "");
+}
 
-void ledger_close(struct ledger *ledger) {
+static void ledger_free(struct ledger *ledger) {
     if (ledger == NULL) return;
     for (size_t i = 0; i < STATEMENT_COUNT; i++) (void)sqlite3_finalize(ledger->statements[i]);
     segment_free(&ledger->segment);
+    redo_close(&ledger->redo);
     fold_before_close(ledger);
     (void)sqlite3_close(ledger->database);
     if (ledger->file >= 0) (void)close(ledger->file);
     cache_clear(&ledger->cache);
     pending_clear(&ledger->pending);
+    pending_clear(&ledger->unfiled);
     free(ledger->contents.data);
     free(ledger);
+}
+
+static enum status ledger_start(struct ledger *ledger, const char *path, const struct detail *detail) {
+    mend_log(ledger, path);
+    fold_attend(ledger);
+    TRY(ledger_recognize_file(ledger, detail));
+    TRY(check_structure(ledger, detail));
+    TRY(check_meta(ledger, detail));
+    TRY(ledger_load(ledger, detail));
+    mend_finish(ledger);
+    /* The last run may have been cut short. */
+    ledger->tidy = (struct tidy){.is_due = true, .has_bodies_gone = ledger->now.base > 1};
+    return STATUS_OK;
+}
+
+enum status ledger_open(const char *path, const struct hash *chain, uint32_t member, struct ledger **ret_ledger,
+                        char *ret_detail, size_t detail_bytes) {
+    struct detail detail = {ret_detail, detail_bytes};
+    struct ledger *ledger;
+    if (detail_bytes > 0) ret_detail[0] = '\0';
+    enum status status = ledger_connect(path, &detail, &ledger);
+    if (status == STATUS_OK) {
+        ledger->chain = *chain;
+        ledger->member = member;
+        status = ledger_start(ledger, path, &detail);
+    }
+    if (status == STATUS_OK)
+        *ret_ledger = ledger;
+    else
+        ledger_free(ledger);
+    return status;
+}
+
+/* A log that was copied while it grew can have a gap after its durable records, so that raises no doubt. */
+static enum status ledger_file_connected(struct ledger *ledger, const struct detail *detail) {
+    gather_skip_syncs(ledger->database, true);
+    TRY(ledger_recognize_file(ledger, detail));
+    TRY(detail_explain(detail, database_owner(ledger->database, &ledger->chain, &ledger->member),
+                       "reading the ledger's meta table", ""));
+    TRY(ledger_load(ledger, detail));
+    ledger->owes_doubt = false;
+    const enum status status = commit_settle(ledger);
+    return detail_explain(detail, status, "filing the redo log", ledger->error);
+}
+
+enum status ledger_file_copy(const char *path, const struct detail *detail) {
+    struct ledger *ledger;
+    enum status status = ledger_connect(path, detail, &ledger);
+    if (status == STATUS_OK) status = ledger_file_connected(ledger, detail);
+    ledger_free(ledger);
+    return status;
+}
+
+void ledger_drop_cache(struct ledger *ledger) { (void)sqlite3_db_release_memory(ledger->database); }
+
+/* After an error the redo log stays, for the next start. */
+void ledger_close(struct ledger *ledger) {
+    const enum status status = ledger != NULL ? commit_settle(ledger) : STATUS_OK;
+    (void)status;
+    ledger_free(ledger);
 }
 
 bool ledger_is_new(const struct ledger *ledger) { return ledger->is_new; }

@@ -1,5 +1,6 @@
 /* The ledger: a member's durable state, in an SQLite file that an auditor can read with the sqlite3 shell
- * (ledger/schema.c has the tables and their comments). Large batches are beside it (ledger/segment.h).
+ * (ledger/schema.c has the tables and their comments). Large batches are beside it (ledger/segment.h), and so are the newest
+ * small commits until it is closed (ledger/redo.h).
  *
  * It is the durable side of replica/ports.h: the persist functions collect what a replica hands over in one
  * transaction, and ledger_commit makes all of it durable (docs/trust/protocol.md 11). Invariants:

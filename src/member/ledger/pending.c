@@ -17,6 +17,13 @@ static size_t pending_alignment(struct slice piece) {
     return piece.bytes >= SEGMENT_DIRECT_BYTES_MIN ? SEGMENT_BLOCK_BYTES : 1;
 }
 
+void pending_move(struct pending *from, struct pending *to) {
+    if (from->first == NULL) return;
+    *(to->last == NULL ? &to->first : &to->last->next) = from->first;
+    to->last = from->last;
+    *from = (struct pending){0};
+}
+
 enum status pending_add(struct pending *pending, const struct write *write, const struct write **ret_copy) {
     size_t bytes = 0;
     for (size_t i = 0; i < WRITE_PIECES; i++)
@@ -34,19 +41,14 @@ enum status pending_add(struct pending *pending, const struct write *write, cons
         piece->data = end;
         end += piece->bytes;
     }
-    if (pending->last == NULL) {
-        pending->first = added;
-    } else {
-        pending->last->next = added;
-    }
-    pending->last = added;
+    pending_move(&(struct pending){added, added}, pending);
     *ret_copy = &added->write;
     return STATUS_OK;
 }
 
-enum status pending_each(const struct pending *pending, pending_step *step, struct ledger *ledger) {
+enum status pending_each(const struct pending *pending, pending_step *step, void *context) {
     for (const struct pending_write *each = pending->first; each != NULL; each = each->next)
-        TRY(step(ledger, &each->write));
+        TRY(step(context, &each->write));
     return STATUS_OK;
 }
 

@@ -1,34 +1,23 @@
-/* Writes: the persist ports (replica/ports.h) and the commit. The first write after a commit opens a transaction;
- * nothing is synced before the next commit, which is the group commit that docs/trust/protocol.md 2 and 4 ask for before
- * anything is sent.
- *
- * Invariants: after a failure nothing more is written, and the commit rolls everything back to the last one. A full
- * disk is not a failure: SQLite rolls the step back, and it is replayed at once into a new transaction for the next
- * commit. So reads never lag the replica, and only whole steps become durable. */
+/* The persist ports (replica/ports.h). Nothing is synced before the next commit (ledger/commit.h), which is the group commit that
+ * docs/trust/protocol.md 2 and 4 ask for before anything is sent. */
 #include "ledger/database.h"
 #include "ledger/ledger.h"
 
 #include "base/check.h"
+#include "ledger/commit.h"
 #include "ledger/damage.h"
-#include "ledger/fold.h"
 #include "ledger/gaps.h"
-#include "ledger/round.h"
 #include "ledger/snapshot.h"
 #include "ledger/write.h"
-
-static enum status ledger_begin_transaction(struct ledger *ledger) {
-    TRY(database_run(ledger->statements[STATEMENT_BEGIN]));
-    ledger->writing = true;
-    return STATUS_OK;
-}
 
 /* The write may borrow from the last read (a batch header that becomes a leaf), so copy it before releasing that. */
 static enum status ledger_take_write(struct ledger *ledger, const struct write *write) {
     const struct write *copy;
     enum status status = pending_add(&ledger->pending, write, &copy);
+    ledger->writing = true;
     ledger_release(ledger);
     for (size_t i = 0; i < WRITE_PIECES; i++) ledger->tidy.written_bytes += write->pieces[i].bytes;
-    if (status == STATUS_OK && !ledger->writing) status = ledger_begin_transaction(ledger);
+    if (status == STATUS_OK) status = commit_begin(ledger);
     return status == STATUS_OK ? write_apply(ledger, copy) : status;
 }
 
@@ -231,66 +220,4 @@ void ledger_seed(struct ledger *ledger, const struct ledger_seed *seed) {
 
 void ledger_keep_note(struct ledger *ledger, uint32_t number, struct slice bytes) {
     ledger_persist(ledger, &(struct write){.kind = WRITE_NOTE, .note = {number}, .pieces = {bytes}});
-}
-
-/* --- the commit --- */
-
-static void roll_back(struct ledger *ledger) {
-    /* SQLite has rolled back by itself after some failures; the file is right either way, so the outcome does not
-     * matter. */
-    if (sqlite3_get_autocommit(ledger->database) == 0)
-        (void)sqlite3_exec(ledger->database, "ROLLBACK", NULL, NULL, NULL);
-    ledger->writing = false;
-    ledger->height_begun = false;
-    ledger->now = ledger->committed;
-    cache_clear(&ledger->cache);
-    segment_roll_back(&ledger->segment);
-}
-
-/* After a full disk, replays the step into a new transaction, ready to commit. */
-static enum status put_back(struct ledger *ledger) {
-    ledger_say(ledger, STATUS_DISK_FULL, "committing");
-    roll_back(ledger);
-    enum status status = ledger_begin_transaction(ledger);
-    if (status == STATUS_OK) status = pending_each(&ledger->pending, write_apply, ledger);
-    if (status == STATUS_OK) return STATUS_DISK_FULL;
-    ledger_fail(ledger, status, "putting a step back that found no room on the disk");
-    return ledger->failure;
-}
-
-static enum status try_commit(struct ledger *ledger) {
-    CHECK(!ledger->height_begun);
-    enum status status = round_settle(ledger);
-    if (status == STATUS_OK) status = round_prune(ledger);
-    if (status == STATUS_OK) status = segment_sync(&ledger->segment);
-    if (status == STATUS_OK) status = database_run(ledger->statements[STATEMENT_COMMIT]);
-    if (status == STATUS_DISK_FULL && !database_sync_failed(ledger->database)) return put_back(ledger);
-    if (status != STATUS_OK) ledger_fail(ledger, status, "committing");
-    return ledger->failure;
-}
-
-/* A backup under way may still need what was pruned. */
-static void ledger_persist_sweep(struct ledger *ledger) {
-    if (!ledger->owes_sweep || !fold_keep_copies_away(ledger)) return;
-    segment_sweep(&ledger->segment, ledger->database);
-    fold_allow_copies(ledger);
-    ledger->owes_sweep = false;
-}
-
-enum status ledger_commit(struct ledger *ledger) {
-    ledger_release(ledger);
-    enum status status = ledger->failure;
-    if (status == STATUS_OK && ledger->writing) status = try_commit(ledger);
-    if (status == STATUS_DISK_FULL) return status;
-    pending_clear(&ledger->pending);
-    if (status != STATUS_OK) {
-        roll_back(ledger);
-        return status;
-    }
-    ledger->error[0] = '\0';
-    ledger->writing = false;
-    ledger->committed = ledger->now;
-    segment_committed(&ledger->segment);
-    ledger_persist_sweep(ledger);
-    return STATUS_OK;
 }

@@ -14,7 +14,7 @@ enum { REPAGE_ROOM_FACTOR = 4 };
 static bool repage_is_due(struct ledger *ledger) {
     uint64_t pages = 0, page_bytes = 0;
     struct statvfs disk;
-    if (ledger->writing || ledger->doubt[0] != '\0' ||
+    if (ledger->has_transaction || ledger->doubt[0] != '\0' ||
         database_number(ledger->database, "PRAGMA page_count", &pages) != STATUS_OK ||
         database_number(ledger->database, "PRAGMA page_size", &page_bytes) != STATUS_OK ||
         fstatvfs(ledger->file, &disk) != 0)
@@ -54,7 +54,7 @@ enum status ledger_repage(struct ledger *ledger, bool *ret_is_rewritten) {
     }
     enum status status = repage_rewrite(ledger);
     if (status == STATUS_OK) status = repage_resume(ledger, ret_is_rewritten);
-    if (status != STATUS_OK) ledger_fail(ledger, status, "rewriting the ledger with smaller pages");
+    if (status != STATUS_OK) ledger_fail(ledger, status, "rewriting the ledger with larger pages");
     fold_allow_copies(ledger);
     return status;
 }

@@ -1,5 +1,5 @@
-/* Rewrites a ledger with the page size of a new one. Any size can be used, by every release, but a commit writes a page for
- * each table and index that it touches, so large pages cost a lone report about twice the bytes. */
+/* Rewrites a ledger with the page size of a new one. Any size is safe, and every release can use it. But smaller pages
+ * than the disk's blocks are written a block at a time all the same, and make large rows and backups slower. */
 #ifndef LEDGER_REPAGE_H
 #define LEDGER_REPAGE_H
 
@@ -9,10 +9,10 @@
 
 struct ledger;
 
-/* The second pragma keeps the file's limit at 4 TiB. */
-#define REPAGE_SETTINGS "PRAGMA page_size = 1024; PRAGMA max_page_count = 4294967294;"
+/* The second pragma keeps the limit of a file with pages of 1 KiB at 4 TiB. */
+#define REPAGE_SETTINGS "PRAGMA page_size = 4096; PRAGMA max_page_count = 4294967294;"
 enum {
-    REPAGE_PAGE_BYTES = 1024,
+    REPAGE_PAGE_BYTES = 4096,
     /* The copy is made in memory, and the member is absent meanwhile. */
     REPAGE_FILE_BYTES_MAX = 64 * 1024 * 1024,
 };

@@ -70,7 +70,8 @@ enum status round_keep_certificate(struct ledger *ledger, const struct write *wr
     return round_read_certificate(write, &epoch);
 }
 
-static enum status round_add_if_certificate(struct ledger *ledger, const struct write *write) {
+static enum status round_add_if_certificate(void *context, const struct write *write) {
+    struct ledger *ledger = context;
     if (write->kind != WRITE_CERTIFICATE) return STATUS_OK;
     uint64_t epoch, view = write->certificate.view;
     TRY(round_read_certificate(write, &epoch));
@@ -99,6 +100,7 @@ void round_bind_executed(const struct ledger *ledger, sqlite3_stmt *statement) {
 }
 
 enum status round_settle(struct ledger *ledger) {
+    TRY(pending_each(&ledger->unfiled, round_add_if_certificate, ledger));
     return pending_each(&ledger->pending, round_add_if_certificate, ledger);
 }
 

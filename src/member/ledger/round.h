@@ -2,7 +2,7 @@
  *
  * They are obsolete once their view is executed, but deleting them in that commit would add six pages to it. So they
  * go with a later view, in a commit that writes such rows anyway, and visits skip them meanwhile. For the same reason
- * certificates wait for the commit, by which time a finalization is usually obsolete and is not written at all. */
+ * certificates wait for the filing, by which time a finalization is usually obsolete and is not written at all. */
 #ifndef LEDGER_ROUND_H
 #define LEDGER_ROUND_H
 
@@ -17,7 +17,7 @@ void round_executed(struct ledger *ledger, const struct block *block);
 /* Binds that block's epoch and view as ?1 and ?2. */
 void round_bind_executed(const struct ledger *ledger, sqlite3_stmt *statement);
 bool round_is_obsolete(const struct ledger *ledger, uint64_t epoch, uint64_t view);
-/* Writes the certificates of the open transaction, before a commit or a visit. May be repeated. */
+/* Writes the certificates of the open transaction, before a filing or a visit. May be repeated. */
 enum status round_settle(struct ledger *ledger) MUST_USE;
 /* Deletes the obsolete rows, if that is due. */
 enum status round_prune(struct ledger *ledger) MUST_USE;

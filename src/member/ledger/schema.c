@@ -7,7 +7,7 @@
  *
  * A released statement never changes, because backups are compared with it: a change is a further migration. In
  * `meta`, 'base' is the height up to which history is pruned or about to be,
- * 'doubt' flags suspect data from the previous run (ledger/mend.h), 'patrol' and 'patrolled' track the scrub
+ * 'filings' and 'redo key' belong to the redo log (ledger/redo.h), 'doubt' flags suspect data from the previous run (ledger/mend.h), 'patrol' and 'patrolled' track the scrub
  * (ledger/scrub.h), 'resubmitted HASH' names an abandoned batch that has had its turn, and 'note 0', 'note 1' and so on are local notes (ledger_keep_note). `body.items` of a large batch
  * is an integer, its place in a segment (ledger/segment.h). So may `content.bytes` be (CONTENT_COLUMN). */
 #include "ledger/schema.h"
@@ -271,6 +271,7 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
     [STATEMENT_MEND_LEAF_HASH] = "UPDATE leaf SET hash = ?2 WHERE idx = ?1",
     [STATEMENT_MEND_NODE] = "UPDATE node SET hash = ?2 WHERE level = ?3 AND idx = ?1",
     [STATEMENT_SET_SCRUB] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('patrol', ?1), ('patrolled', ?2)",
+    [STATEMENT_SET_FILING] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('filings', ?1), ('redo key', ?2)",
     [STATEMENT_SET_NOTE] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('note ' || ?1, ?2)",
     [STATEMENT_SET_RESUBMITTED] = "INSERT OR IGNORE INTO meta (key, value) VALUES ('resubmitted ' || hex(?1), 1)",
     [STATEMENT_PRUNE_CHUNKS] = "DELETE FROM chunk WHERE height >= max(?1, 1) AND height < ?2 AND height <> ?3",

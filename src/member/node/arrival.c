@@ -141,7 +141,7 @@ static enum status arrival_fill_ledger(struct node *node, struct ledger *ledger,
 }
 
 void node_remove_ledger(const char *path) {
-    static const char *const ENDS[] = {"", "-wal", "-shm"};
+    static const char *const ENDS[] = {"", "-wal", "-shm", "-redo"};
     char name[CONFIG_PATH_BYTES + 8];
     for (size_t i = 0; i < sizeof ENDS / sizeof ENDS[0]; i++) {
         (void)snprintf(name, sizeof name, "%s%s", path, ENDS[i]);
@@ -181,15 +181,15 @@ static enum status make_from_state(struct node *node, const char *path) {
 
 /* --- the swap --- */
 
-/* A WAL left unfolded because of a running backup must move with its ledger. */
+/* A WAL left unfolded because of a running backup must move with its ledger, and so must a redo log that found no room. */
 static enum status keep_old(const struct node *node, uint64_t height) {
-    static const char *const ENDS[] = {"-wal", ""};
+    static const char *const ENDS[] = {"-wal", "-redo", ""};
     char old[CONFIG_PATH_BYTES + 8], name[CONFIG_PATH_BYTES + 48];
     for (size_t i = 0; i < sizeof ENDS / sizeof ENDS[0]; i++) {
         (void)snprintf(old, sizeof old, "%s%s", node->config->ledger_path, ENDS[i]);
         (void)snprintf(name, sizeof name, "%s.until-%" PRIu64 "%s", node->config->ledger_path, height, ENDS[i]);
         (void)unlink(name);
-        if (link(old, name) != 0 && (errno != ENOENT || i == 1)) return STATUS_IO;
+        if (link(old, name) != 0 && (errno != ENOENT || ENDS[i][0] == '\0')) return STATUS_IO;
     }
     TRY(segment_link_all(node->config->ledger_path, name));
     node_log(LOG_INFO, "the ledger up to height %" PRIu64 " is kept as %s", height, name);
@@ -203,6 +203,8 @@ static enum status arrival_put_in_place(struct node *node, const char *path) {
     node->ledger = NULL;
     if (height > 0) TRY(keep_old(node, height));
     (void)snprintf(log, sizeof log, "%s-wal", node->config->ledger_path);
+    (void)unlink(log);
+    (void)snprintf(log, sizeof log, "%s-redo", node->config->ledger_path);
     (void)unlink(log);
     if (rename(path, node->config->ledger_path) != 0) return STATUS_IO;
     TRY(file_sync_name(path));

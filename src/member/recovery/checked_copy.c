@@ -48,7 +48,7 @@ enum status checked_copy_run(struct checked_copy *copying, struct ledger_copied 
 }
 
 /* The database and SQLite's auxiliary files. */
-static const char *const SUFFIXES[] = {"", "-wal", "-shm", "-journal"};
+static const char *const SUFFIXES[] = {"", "-wal", "-shm", "-journal", "-redo"};
 enum { SUFFIXES_COUNT = sizeof SUFFIXES / sizeof SUFFIXES[0] };
 
 enum status checked_copy_check_place(const char *path, struct config_detail *ret_detail) {
@@ -59,7 +59,7 @@ enum status checked_copy_check_place(const char *path, struct config_detail *ret
         if (lstat(part, &found) == 0)
             return config_refuse(ret_detail, STATUS_CONFLICT,
                                  "%s already exists, and a ledger is never replaced; "
-                                 "first move it away, along with any -wal, -shm and -bodies files",
+                                 "first move it away, along with any -wal, -redo, -shm and -bodies files",
                                  part);
     }
     return STATUS_OK;

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -20,7 +21,7 @@ void file_make(char ret_path[PATH_BYTES]) {
 }
 
 void file_remove(const char *path) {
-    static const char *const SUFFIXES[] = {"", "-wal", "-shm", "-journal"};
+    static const char *const SUFFIXES[] = {"", "-wal", "-shm", "-journal", "-redo"};
     char name[PATH_BYTES + 16];
     for (size_t i = 0; i < sizeof SUFFIXES / sizeof SUFFIXES[0]; i++) {
         (void)snprintf(name, sizeof name, "%s%s", path, SUFFIXES[i]);
@@ -61,25 +62,33 @@ static void write_whole(const char *name, struct file_log bytes) {
     assert_int_equal(fclose(file), 0);
 }
 
-static const char *log_name(const char *path) {
+const char *const FILE_PARTS[FILE_PARTS_COUNT] = {"", "-wal", "-redo"};
+
+static const char *files_part_name(const char *path, enum file_part part) {
     static char name[PATH_BYTES + 16];
-    (void)snprintf(name, sizeof name, "%s-wal", path);
+    (void)snprintf(name, sizeof name, "%s%s", path, FILE_PARTS[part]);
     return name;
 }
 
-struct file_log file_read_log(const char *path) {
-    return files_read_whole(log_name(path));
+struct file_log file_read_part(const char *path, enum file_part part) {
+    return files_read_whole(files_part_name(path, part));
 }
 
-void file_write_log(const char *path, struct file_log log) { write_whole(log_name(path), log); }
+void file_write_part(const char *path, enum file_part part, struct file_log bytes) {
+    if (bytes.data == NULL)
+        (void)unlink(files_part_name(path, part));
+    else
+        write_whole(files_part_name(path, part), bytes);
+}
 
 void file_kill(const char *path, struct ledger *ledger) {
-    struct file_log file = files_read_whole(path), log = file_read_log(path);
+    struct file_log parts[FILE_PARTS_COUNT];
+    for (enum file_part part = 0; part < FILE_PARTS_COUNT; part++) parts[part] = file_read_part(path, part);
     ledger_close(ledger);
-    write_whole(path, file);
-    file_write_log(path, log);
-    free(file.data);
-    free(log.data);
+    for (enum file_part part = 0; part < FILE_PARTS_COUNT; part++) {
+        file_write_part(path, part, parts[part]);
+        free(parts[part].data);
+    }
 }
 
 void file_sql(const char *path, const char *text) {
@@ -123,8 +132,19 @@ static ssize_t file_write_nothing(int file, const void *data, size_t bytes, off_
     return -1;
 }
 
+static bool files_disk_is_full;
+
+/* It stands in front of the C library's, unless a test has its own. Segments still find room. */
+__attribute__((weak)) ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) {
+    char link[64], name[PATH_BYTES + 16] = "";
+    (void)snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+    const bool is_full = files_disk_is_full && readlink(link, name, sizeof name - 1) > 0 && strstr(name, "-redo") != NULL;
+    return is_full ? file_write_nothing(file, data, bytes, at) : syscall(SYS_pwrite64, file, data, bytes, at);
+}
+
 /* Which of the three SQLite writes with was decided when it was built. */
 void file_fill_disk(bool full) {
+    files_disk_is_full = full;
     sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);
     static const char *const calls[] = {"write", "pwrite", "pwrite64"};
     for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++)

@@ -21,8 +21,11 @@ struct file_log {
     size_t bytes;
     uint8_t *data;
 };
-struct file_log file_read_log(const char *path);
-void file_write_log(const char *path, struct file_log log);
+/* A ledger's files, and the ends of their names. One that is missing has no `data`. */
+enum file_part { FILE_TABLES, FILE_WAL, FILE_REDO, FILE_PARTS_COUNT };
+extern const char *const FILE_PARTS[FILE_PARTS_COUNT];
+struct file_log file_read_part(const char *path, enum file_part part);
+void file_write_part(const char *path, enum file_part part, struct file_log bytes);
 
 /* Runs SQL on a closed ledger, as an auditor or a vandal would; fails the test when that fails. */
 void file_sql(const char *path, const char *text);

@@ -181,24 +181,30 @@ static off_t backup_test_size_of(const char *path) {
     return found.st_size;
 }
 
+/* Past the redo log. */
+static void backup_test_file_height(struct backup_bench *bench, struct ledger *ledger) {
+    struct replica_storage storage = ledger_storage(ledger);
+    ledger->may_append = false;
+    backup_test_write_height(&bench->sample, &storage, ledger);
+}
+
 static void copy_under_way_then_the_file_stands_still_and_the_log_grows(void **state) {
     struct backup_bench *bench = *state;
     char log[PATH_BYTES + 8];
     (void)snprintf(log, sizeof log, "%s-wal", bench->path);
     struct ledger *ledger = files_open_ledger(bench->path, &bench->sample.chain);
-    struct replica_storage storage = ledger_storage(ledger);
     ledger->fold_pages = 4;
     off_t before = backup_test_size_of(bench->path);
     int held = hold_shared(bench->path);
-    for (int i = 0; i < 20; i++) backup_test_write_height(&bench->sample, &storage, ledger);
+    for (int i = 0; i < 20; i++) backup_test_file_height(bench, ledger);
     assert_int_equal(backup_test_size_of(bench->path), before);
     off_t grown = backup_test_size_of(log);
     assert_true(grown > 20 * 4096);
     (void)close(held);
-    backup_test_write_height(&bench->sample, &storage, ledger);
+    backup_test_file_height(bench, ledger);
     assert_true(backup_test_size_of(bench->path) > before);
     /* The next one begins the log anew, in the same file. */
-    for (int i = 0; i < 3; i++) backup_test_write_height(&bench->sample, &storage, ledger);
+    for (int i = 0; i < 3; i++) backup_test_file_height(bench, ledger);
     assert_true(backup_test_size_of(log) < grown + 4 * 16 * 4096);
     ledger_close(ledger);
 }

@@ -55,18 +55,22 @@ static uint64_t gather_test_sum_after_kill(struct ledger_bench *bench) {
     return sum;
 }
 
-static void small_commit_into_a_used_log_then_one_small_write(void **state) {
+/* SQLite writes the end of a commit's padding after the sync, and later reads that page from there. */
+static void any_write_of_a_small_commit_fails_then_it_is_reported_and_later_commits_stay(void **state) {
     struct ledger_bench *bench = *state;
-    struct sample_batch batch;
-    assert_int_equal(database_execute(bench->ledger->database, FILL), STATUS_OK);
-    assert_int_equal(sqlite3_wal_checkpoint(bench->ledger->database, NULL), SQLITE_OK);
-    assert_int_equal(database_execute(bench->ledger->database, "REPLACE INTO meta VALUES ('other', 1)"), STATUS_OK);
-    sample_batch(&bench->sample, 2, &batch);
-    sample_persist_batch(&bench->storage, &batch);
-    gather_test_watch(0);
-    assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    assert_int_equal(writes, 1);
-    assert_in_range(most_bytes, 1, 3 * GATHER_BLOCK_BYTES);
+    unsigned failing = 1;
+    for (bool has_failed = true; has_failed; failing++) {
+        sqlite3 *database = bench->ledger->database;
+        assert_int_equal(database_execute(database, "REPLACE INTO meta VALUES ('other', random())"), STATUS_OK);
+        gather_test_watch(failing);
+        const enum status status = database_execute(database, "REPLACE INTO meta VALUES ('other', random())");
+        has_failed = writes >= failing;
+        assert_int_equal(status, has_failed ? STATUS_DISK_FULL : STATUS_OK);
+        gather_test_watch(0);
+        assert_int_equal(database_execute(database, "INSERT INTO meta VALUES ('row ' || random(), 1)"), STATUS_OK);
+        assert_int_equal(gather_test_sum_after_kill(bench), failing);
+    }
+    assert_true(failing > 3);
 }
 
 static void log_used_for_the_first_time_then_written_by_blocks_and_folded_in_few_reads(void **state) {
@@ -78,9 +82,8 @@ static void log_used_for_the_first_time_then_written_by_blocks_and_folded_in_few
     assert_int_equal(vfs->xSetSystemCall(vfs, "pread", (sqlite3_syscall_ptr)gather_test_read), SQLITE_OK);
     assert_int_equal(vfs->xSetSystemCall(vfs, "pread64", (sqlite3_syscall_ptr)gather_test_read), SQLITE_OK);
     reads = 0;
-    int pages = bench->ledger->log_pages;
     assert_int_equal(fold_and_truncate(bench->ledger), STATUS_OK);
-    assert_in_range(reads, 1, pages / 8);
+    assert_in_range(reads, 1, 200 / 4);
     assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM);
 }
 
@@ -130,7 +133,7 @@ static void pages_read_back_and_rewritten_before_the_commit_then_whole(void **st
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(small_commit_into_a_used_log_then_one_small_write, set_up_empty,
+        cmocka_unit_test_setup_teardown(any_write_of_a_small_commit_fails_then_it_is_reported_and_later_commits_stay, set_up_empty,
                                         bench_tear_down),
         cmocka_unit_test_setup_teardown(log_used_for_the_first_time_then_written_by_blocks_and_folded_in_few_reads,
                                         set_up_empty, bench_tear_down),

@@ -1,7 +1,7 @@
-/* What an end without order leaves: a log that is whole, torn at an end that was never synced, or damaged; and pages that were never
- * written because a sync failed. SQLite writes the logs and says what it takes of them; the test damages them.
+/* What an end without order leaves: files that are whole, spoilt wherever they were being written, or damaged; and blocks that were
+ * never written because a sync failed.
  *
- * This program's writes and syncs stand in front of the C library's, so that it knows which pages of a log came to the disk. */
+ * This program's writes and syncs stand in front of the C library's, so that it knows which blocks came to the disk. */
 #include "ledger/mend.h"
 
 #include <errno.h>
@@ -17,29 +17,36 @@
 
 #include "base/prng.h"
 #include "files.h"
+#include "ledger/check.h"
 #include "ledger/database.h"
-#include "ledger/wal.h"
 #include "sample.h"
 
-enum { SECTOR_BYTES = 512, DISK_PAGE_BYTES = 4096, DISK_PAGES = 4096, KEPT_MAX = 4096 };
+enum { DISK_BLOCK_BYTES = 4096, DISK_BLOCKS = 8192, KEPT_MAX = 16384 };
 
-/* --- a disk whose syncs can fail --- */
+/* --- a disk whose syncs can fail, and whose power can go --- */
 
 static struct {
     bool sync_fails;
-    bool is_written[DISK_PAGES]; /* since the last sync */
-    bool is_missing[DISK_PAGES]; /* was so when a sync failed: the system takes them for written */
+    bool is_written[FILE_PARTS_COUNT][DISK_BLOCKS]; /* since the last sync */
+    bool is_missing[FILE_PARTS_COUNT][DISK_BLOCKS]; /* was so when a sync failed: the system takes them for written */
+    unsigned syncs_left;                            /* the power goes instead of the last of them; 0: it stays */
+    void (*on_cut)(void);
 } disk;
 
-static bool is_log(int file) {
+static enum file_part mend_test_part_of(int file) {
     char link[64], name[512] = "";
     (void)snprintf(link, sizeof link, "/proc/self/fd/%d", file);
-    return readlink(link, name, sizeof name - 1) > 0 && strstr(name, "-wal") != NULL;
+    const char *base = readlink(link, name, sizeof name - 1) > 0 ? strstr(name, "/" LEDGER_FILE) : NULL;
+    enum file_part part = 0;
+    while (part < FILE_PARTS_COUNT && (base == NULL || strcmp(base + sizeof LEDGER_FILE, FILE_PARTS[part]) != 0)) part++;
+    return part;
 }
 
 static ssize_t mend_test_write_file(int file, const void *data, size_t bytes, off_t at) {
-    off_t last = is_log(file) ? (at + (off_t)bytes - 1) / DISK_PAGE_BYTES : -1;
-    for (off_t page = at / DISK_PAGE_BYTES; page <= last; page++) disk.is_written[page % DISK_PAGES] = true;
+    const enum file_part part = mend_test_part_of(file);
+    const off_t last = part < FILE_PARTS_COUNT ? (at + (off_t)bytes - 1) / DISK_BLOCK_BYTES : -1;
+    assert_true(last < DISK_BLOCKS);
+    for (off_t block = at / DISK_BLOCK_BYTES; block <= last; block++) disk.is_written[part][block] = true;
     return syscall(SYS_pwrite64, file, data, bytes, at);
 }
 
@@ -55,10 +62,11 @@ static void watch_sqlite(void) {
 }
 
 static int mend_test_sync_file(int file) {
-    size_t pages = is_log(file) ? DISK_PAGES : 0;
-    for (size_t page = 0; page < pages; page++) {
-        if (disk.is_written[page]) disk.is_missing[page] = disk.sync_fails;
-        disk.is_written[page] = false;
+    const enum file_part part = mend_test_part_of(file);
+    if (disk.syncs_left > 0 && --disk.syncs_left == 0) disk.on_cut();
+    for (size_t block = 0; part < FILE_PARTS_COUNT && block < DISK_BLOCKS; block++) {
+        if (disk.is_written[part][block]) disk.is_missing[part][block] = disk.sync_fails;
+        disk.is_written[part][block] = false;
     }
     errno = EIO;
     return disk.sync_fails ? -1 : 0;
@@ -76,6 +84,7 @@ struct mend_bench {
     struct prng prng;
     struct hash kept[KEPT_MAX]; /* batches of whom a commit said that they are durable */
     size_t kept_count;
+    uint64_t filings_in_8;
 };
 
 static uint64_t seed;
@@ -127,6 +136,8 @@ static enum status write_some(struct mend_bench *bench) {
         sample_persist_batch(&storage, &batch);
         hashes[i] = batch.hash;
     }
+    /* That has no place in the redo log. */
+    if (prng_chance(&bench->prng, bench->filings_in_8, 8)) storage.persist_resubmitted(storage.context, &hashes[0]);
     enum status status = ledger_commit(bench->ledger);
     for (size_t i = 0; status == STATUS_OK && i < count && bench->kept_count < KEPT_MAX; i++)
         bench->kept[bench->kept_count++] = hashes[i];
@@ -145,26 +156,6 @@ static void check_kept(const struct mend_bench *bench) {
 
 static bool mend_test_is_in_doubt(const struct mend_bench *bench) { return ledger_doubt(bench->ledger)[0] != '\0'; }
 
-/* --- what the log looks like --- */
-
-static uint32_t word(const uint8_t *at) {
-    return (uint32_t)at[0] << 24 | (uint32_t)at[1] << 16 | (uint32_t)at[2] << 8 | at[3];
-}
-
-/* Where the transaction begins that has `later` others behind it. */
-static size_t transaction_at(struct file_log log, int later) {
-    size_t frame = 24 + word(log.data + 8), ends[512], count = 0;
-    for (size_t at = 32; at + frame <= log.bytes; at += frame)
-        if (word(log.data + at + 4) != 0 && memcmp(log.data + at + 8, log.data + 16, 8) == 0)
-            ends[count++ % 512] = at + frame;
-    assert_true(count > (size_t)later + 1);
-    return ends[(count - 2 - (size_t)later) % 512];
-}
-
-static void flip(struct file_log log, struct prng *prng, size_t from, size_t to) {
-    log.data[from + prng_below(prng, to - from)] ^= (uint8_t)(1u << prng_below(prng, 8));
-}
-
 /* --- the tests --- */
 
 static void killed_then_no_doubt_and_everything_there(void **state) {
@@ -178,82 +169,157 @@ static void killed_then_no_doubt_and_everything_there(void **state) {
     }
 }
 
-/* Of the transaction that was being written when the power went, any sectors may have come to the disk; the others are as they were. */
-static void lose_power(struct mend_bench *bench) {
-    struct file_log before = file_read_log(bench->path);
-    size_t kept = bench->kept_count;
-    write_well(bench, 1);
-    bench->kept_count = kept;
-    kill_it(bench);
-    struct file_log after = file_read_log(bench->path);
-    uint64_t parts = prng_below(&bench->prng, 5);
-    for (size_t at = 0; at < after.bytes; at += SECTOR_BYTES) {
-        size_t bytes = after.bytes - at < SECTOR_BYTES ? after.bytes - at : SECTOR_BYTES;
-        size_t old = before.bytes <= at ? 0 : before.bytes - at < bytes ? before.bytes - at : bytes;
-        if (!prng_chance(&bench->prng, parts, 4)) continue;
-        memset(after.data + at, 0, bytes);
-        if (old > 0) memcpy(after.data + at, before.data + at, old);
-    }
-    if (prng_chance(&bench->prng, 1, 4)) after.bytes = before.bytes;
-    file_write_log(bench->path, after);
-    free(before.data);
-    free(after.data);
+/* The files as the power leaves them, and how many batches were durable by then. */
+static struct {
+    struct mend_bench *bench;
+    struct file_log parts[FILE_PARTS_COUNT];
+    size_t kept_count;
+} cut;
+
+/* Some or all of these blocks turn to junk, also their bytes that nobody has written. */
+static struct file_log mend_test_spoil(struct mend_bench *bench, enum file_part part, const bool *blocks, bool is_all) {
+    const struct file_log file = file_read_part(bench->path, part);
+    for (size_t at = 0; at < file.bytes; at += DISK_BLOCK_BYTES)
+        if (blocks[at / DISK_BLOCK_BYTES] && (is_all || prng_chance(&bench->prng, 1, 3)))
+            memset(file.data + at, 0xa5, file.bytes - at < DISK_BLOCK_BYTES ? file.bytes - at : DISK_BLOCK_BYTES);
+    return file;
 }
 
-static void power_lost_again_and_again_then_no_doubt_and_nothing_lost(void **state) {
-    struct mend_bench *bench = *state;
-    write_well(bench, 1); /* the header of the log is synced before its first page */
-    for (int life = 0; life < 60; life++) {
-        lose_power(bench);
+static void mend_test_cut(void) {
+    const bool is_all = prng_chance(&cut.bench->prng, 1, 2);
+    cut.kept_count = cut.bench->kept_count;
+    for (enum file_part part = 0; part < FILE_PARTS_COUNT; part++)
+        cut.parts[part] = mend_test_spoil(cut.bench, part, disk.is_written[part], is_all);
+}
+
+static void mend_test_restore_power(struct mend_bench *bench) {
+    if (bench->ledger != NULL) mend_test_end(bench);
+    for (enum file_part part = 0; part < FILE_PARTS_COUNT; part++) {
+        file_write_part(bench->path, part, cut.parts[part]);
+        free(cut.parts[part].data);
+    }
+    bench->kept_count = cut.kept_count;
+    memset(disk.is_written, 0, sizeof disk.is_written);
+}
+
+/* The power goes in an append, a filing, a fold, a close, or the recovery from the cut before. */
+static void mend_test_cut_again_and_again(struct mend_bench *bench) {
+    cut.bench = bench;
+    disk.on_cut = mend_test_cut;
+    mend_test_end(bench);
+    for (int life = 0; life < 150; life++) {
+        disk.syncs_left = 1 + (unsigned)prng_below(&bench->prng, 24);
+        bench->filings_in_8 = prng_below(&bench->prng, 6);
+        while (disk.syncs_left > 0) {
+            if (bench->ledger == NULL) mend_test_start(bench);
+            assert_string_equal(ledger_doubt(bench->ledger), "");
+            bench->ledger->fold_pages = 30;
+            write_well(bench, 1);
+            if (prng_chance(&bench->prng, 1, 16)) mend_test_end(bench);
+        }
+        mend_test_restore_power(bench);
+        if (prng_chance(&bench->prng, 1, 2)) continue;
         mend_test_start(bench);
-        assert_false(mend_test_is_in_doubt(bench));
         check_kept(bench);
-        write_well(bench, (int)prng_below(&bench->prng, 3));
-        if (!prng_chance(&bench->prng, 1, 8)) continue;
-        mend_test_end(bench);
-        mend_test_start(bench);
-        write_well(bench, 1);
     }
+    if (bench->ledger == NULL) mend_test_start(bench);
+    check_kept(bench);
 }
 
-static void damage_at(struct mend_bench *bench, void (*harm)(struct file_log log, struct prng *prng)) {
+static void power_cut_spoils_blocks_then_no_doubt_and_nothing_lost(void **state) {
+    mend_test_cut_again_and_again(*state);
+}
+
+static void the_same_with_pages_that_share_a_block(void **state) {
+    struct mend_bench *bench = *state;
+    mend_test_end(bench);
+    file_sql(bench->path, "PRAGMA journal_mode = DELETE; PRAGMA page_size = 1024; VACUUM; PRAGMA journal_mode = WAL");
+    mend_test_start(bench);
+    mend_test_cut_again_and_again(bench);
+}
+
+static void small_commits_then_a_block_each_and_a_filing_once_the_log_is_full(void **state) {
+    struct mend_bench *bench = *state;
+    const struct replica_storage storage = ledger_storage(bench->ledger);
+    write_well(bench, 1);
+    const uint64_t filings = bench->ledger->redo.filing.number;
+    for (uint64_t view = 1; view <= REDO_BYTES_MAX / REDO_BLOCK_BYTES; view++) {
+        struct vote vote;
+        assert_int_equal(bench->ledger->redo.filing.number, filings);
+        assert_int_equal(bench->ledger->redo.end, view * REDO_BLOCK_BYTES);
+        sample_signed_vote(&bench->sample, view, VOTE_NULLIFY, &(struct hash){{0}}, &vote);
+        storage.persist_vote(storage.context, &vote);
+        assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
+    }
+    assert_int_equal(bench->ledger->redo.filing.number, filings + 1);
+}
+
+/* An earlier release knows no such version, and so can't open the tables alone. */
+static void killed_then_marked_as_lagging_until_it_is_closed(void **state) {
+    struct mend_bench *bench = *state;
+    uint64_t version = 0;
+    write_well(bench, 2);
+    assert_int_equal(database_number(bench->ledger->database, "PRAGMA user_version", &version), STATUS_OK);
+    assert_int_equal(version, SCHEMA_VERSION | SCHEMA_LAGGING);
+    kill_it(bench);
+    mend_test_start(bench);
+    assert_int_equal(database_number(bench->ledger->database, "PRAGMA user_version", &version), STATUS_OK);
+    assert_int_equal(version, SCHEMA_VERSION);
+    assert_null(file_read_part(bench->path, FILE_REDO).data);
+}
+
+/* SQLite does that after an error of the disk, even in a read. */
+static void transaction_rolled_back_unasked_then_committed_writes_stay(void **state) {
+    struct mend_bench *bench = *state;
+    write_well(bench, 4);
+    assert_int_equal(database_execute(bench->ledger->database, "ROLLBACK"), STATUS_OK);
+    check_kept(bench);
+    write_well(bench, 1);
+    assert_int_equal(database_execute(bench->ledger->database, "ROLLBACK"), STATUS_OK);
+    assert_int_equal(write_some(bench), STATUS_IO);
+    check_kept(bench);
+    mend_test_end(bench);
+    mend_test_start(bench);
+    check_kept(bench);
+}
+
+enum mend_test_harm { HARM_WAL_BIT, HARM_WAL_GONE, HARM_REDO_BIT, HARM_REDO_GONE, HARMS };
+
+/* Of the last record, the log can't tell whether it was ever synced. */
+static void mend_test_damage(struct mend_bench *bench, enum mend_test_harm harm) {
+    const enum file_part part = harm <= HARM_WAL_GONE ? FILE_WAL : FILE_REDO;
+    bench->filings_in_8 = 8;
+    write_well(bench, 3);
+    bench->filings_in_8 = 0;
     write_well(bench, 4);
     kill_it(bench);
-    struct file_log log = file_read_log(bench->path);
-    harm(log, &bench->prng);
-    file_write_log(bench->path, log);
+    const struct file_log log = file_read_part(bench->path, part);
+    const size_t at = part == FILE_WAL ? prng_below(&bench->prng, log.bytes / 2)
+                                       : REDO_BLOCK_BYTES + prng_below(&bench->prng, 200);
+    log.data[at] ^= (uint8_t)(1u << prng_below(&bench->prng, 8));
+    file_write_part(bench->path, part, harm == HARM_WAL_GONE || harm == HARM_REDO_GONE ? (struct file_log){0} : log);
     free(log.data);
-    mend_test_start(bench);
-    assert_true(mend_test_is_in_doubt(bench));
-}
-
-/* Up to the last two transactions: of those the log itself can't tell whether they were ever synced. */
-static void flip_a_synced_bit(struct file_log log, struct prng *prng) { flip(log, prng, 0, transaction_at(log, 1)); }
-static void flip_a_header_bit(struct file_log log, struct prng *prng) { flip(log, prng, 0, WAL_HEADER_BYTES); }
-static void zero_all(struct file_log log, struct prng *prng) {
-    (void)prng;
-    memset(log.data, 0, log.bytes);
-}
-static void zero_a_page(struct file_log log, struct prng *prng) {
-    size_t page = prng_below(prng, transaction_at(log, 1)) / DISK_PAGE_BYTES * DISK_PAGE_BYTES;
-    memset(log.data + page, 0, DISK_PAGE_BYTES);
 }
 
 static void synced_bytes_damaged_then_doubt_until_somebody_has_acted_on_it(void **state) {
-    static void (*const HARMS[])(struct file_log log, struct prng * prng) = {flip_a_synced_bit, flip_a_header_bit,
-                                                                             zero_all, zero_a_page};
     struct mend_bench *bench = *state;
-    for (int i = 0; i < 40; i++) {
-        damage_at(bench, HARMS[i % 4]);
-        /* Whoever looks at the ledger first folds the damaged log away, and the doubt stays. */
-        mend_test_end(bench);
+    mend_test_end(bench);
+    mend_test_start(bench);
+    for (unsigned i = 0; i < 40; i++) {
+        struct ledger_checked checked;
+        mend_test_damage(bench, i % HARMS);
+        assert_int_equal(ledger_check(bench->path, NULL, NULL, NULL, &checked), STATUS_CORRUPT);
         mend_test_start(bench);
         assert_true(mend_test_is_in_doubt(bench));
-        assert_non_null(strstr(ledger_doubt(bench->ledger), "its log is damaged"));
+        /* Whoever looks at the ledger first files the damaged log away, and the doubt stays. */
+        mend_test_end(bench);
+        mend_test_start(bench);
+        assert_non_null(strstr(ledger_doubt(bench->ledger), i % HARMS == HARM_REDO_GONE ? "missing" : "damaged"));
         write_well(bench, 1);
         kill_it(bench);
         mend_test_start(bench);
         assert_true(mend_test_is_in_doubt(bench));
+        write_well(bench, 1);
         ledger_settle_doubt(bench->ledger);
         assert_false(mend_test_is_in_doubt(bench));
         write_well(bench, 1);
@@ -263,55 +329,11 @@ static void synced_bytes_damaged_then_doubt_until_somebody_has_acted_on_it(void 
     }
 }
 
-/* SQLite itself says how many frames of a log it takes. */
-static uint64_t taken_by_sqlite(const char *path) {
-    sqlite3 *database = NULL;
-    sqlite3_stmt *statement = NULL;
-    assert_int_equal(sqlite3_open(path, &database), SQLITE_OK);
-    assert_int_equal(sqlite3_db_config(database, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL), SQLITE_OK);
-    assert_int_equal(sqlite3_prepare_v2(database, "PRAGMA wal_checkpoint", -1, &statement, NULL), SQLITE_OK);
-    assert_int_equal(sqlite3_step(statement), SQLITE_ROW);
-    uint64_t taken = (uint64_t)sqlite3_column_int64(statement, 1);
-    assert_int_equal(sqlite3_finalize(statement), SQLITE_OK);
-    assert_int_equal(sqlite3_close(database), SQLITE_OK);
-    return taken;
-}
-
-static uint64_t taken_by_wal(struct file_log log) {
-    struct wal wal;
-    if (wal_begin(&wal, log.data) != STATUS_OK) return 0;
-    for (size_t at = WAL_HEADER_BYTES; at + wal.frame_bytes <= log.bytes; at += wal.frame_bytes)
-        wal_frame(&wal, log.data + at);
-    return wal.taken;
-}
-
-static void any_bit_flipped_then_as_much_is_taken_as_sqlite_takes(void **state) {
-    struct mend_bench *bench = *state;
-    write_well(bench, 6);
-    kill_it(bench);
-    struct file_log log = file_read_log(bench->path);
-    assert_int_equal(taken_by_wal(log), taken_by_sqlite(bench->path));
-    assert_true(taken_by_wal(log) > 0);
-    for (int i = 0; i < 200; i++) {
-        struct file_log changed = {log.bytes, malloc(log.bytes)};
-        assert_non_null(changed.data);
-        memcpy(changed.data, log.data, log.bytes);
-        flip(changed, &bench->prng, 0, prng_chance(&bench->prng, 1, 4) ? WAL_HEADER_BYTES : log.bytes);
-        if (prng_chance(&bench->prng, 1, 3)) changed.bytes = WAL_HEADER_BYTES + prng_below(&bench->prng, log.bytes);
-        if (changed.bytes > log.bytes) changed.bytes = log.bytes;
-        file_write_log(bench->path, changed);
-        assert_int_equal(taken_by_wal(changed), taken_by_sqlite(bench->path));
-        free(changed.data);
-    }
-    file_write_log(bench->path, log);
-    free(log.data);
-    mend_test_start(bench);
-}
-
 /* A sync fails, the process ends, and the next one reads from memory what is not on the disk. Later the power goes. */
 static void sync_failed_and_power_lost_later_then_no_doubt_and_nothing_lost(void **state) {
     struct mend_bench *bench = *state;
     for (int round = 0; round < 10; round++) {
+        bench->filings_in_8 = round % 2 == 0 ? 0 : 8;
         write_well(bench, 2);
         disk.sync_fails = true;
         assert_int_equal(write_some(bench), STATUS_IO);
@@ -320,13 +342,11 @@ static void sync_failed_and_power_lost_later_then_no_doubt_and_nothing_lost(void
         mend_test_start(bench);
         write_well(bench, 3);
         kill_it(bench);
-        struct file_log log = file_read_log(bench->path);
-        for (size_t at = 0; at < log.bytes; at += DISK_PAGE_BYTES) {
-            size_t bytes = log.bytes - at < DISK_PAGE_BYTES ? log.bytes - at : DISK_PAGE_BYTES;
-            if (disk.is_missing[at / DISK_PAGE_BYTES % DISK_PAGES]) memset(log.data + at, 0, bytes);
+        for (enum file_part part = 0; part < FILE_PARTS_COUNT; part++) {
+            const struct file_log file = mend_test_spoil(bench, part, disk.is_missing[part], true);
+            file_write_part(bench->path, part, file);
+            free(file.data);
         }
-        file_write_log(bench->path, log);
-        free(log.data);
         mend_test_start(bench);
         assert_false(mend_test_is_in_doubt(bench));
         check_kept(bench);
@@ -351,9 +371,12 @@ int main(void) {
     print_message("SEED=%llu\n", (unsigned long long)seed);
     const struct CMUnitTest tests[] = {
         CASE(killed_then_no_doubt_and_everything_there),
-        CASE(power_lost_again_and_again_then_no_doubt_and_nothing_lost),
+        CASE(power_cut_spoils_blocks_then_no_doubt_and_nothing_lost),
+        CASE(the_same_with_pages_that_share_a_block),
+        CASE(small_commits_then_a_block_each_and_a_filing_once_the_log_is_full),
+        CASE(killed_then_marked_as_lagging_until_it_is_closed),
+        CASE(transaction_rolled_back_unasked_then_committed_writes_stay),
         CASE(synced_bytes_damaged_then_doubt_until_somebody_has_acted_on_it),
-        CASE(any_bit_flipped_then_as_much_is_taken_as_sqlite_takes),
         CASE(sync_failed_and_power_lost_later_then_no_doubt_and_nothing_lost),
         CASE(log_that_can_not_be_synced_then_doubt),
     };

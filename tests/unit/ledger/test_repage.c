@@ -1,4 +1,4 @@
-/* A ledger with pages of 4 KiB, as earlier releases made it, is rewritten whole or not at all. */
+/* A ledger with pages of 1 KiB, as 0.9.0 made it, is rewritten whole or not at all. */
 #include "ledger/repage.h"
 
 #include <errno.h>
@@ -13,10 +13,11 @@
 #include <cmocka.h>
 
 #include "bench.h"
+#include "ledger/backup.h"
 #include "ledger/database.h"
 
 enum repage_test_fault { REPAGE_TEST_KILL, REPAGE_TEST_NO_ROOM, REPAGE_TEST_BAD_DISK, REPAGE_TEST_FAULTS };
-enum { REPAGE_TEST_OLD_BYTES = 4096, REPAGE_TEST_WAS_HIT = 7, REPAGE_TEST_WENT_ON = 8 };
+enum { REPAGE_TEST_OLD_BYTES = 1024, REPAGE_TEST_WAS_HIT = 7, REPAGE_TEST_WENT_ON = 8 };
 
 static enum repage_test_fault fault;
 static unsigned steps, faulty_step; /* writes, truncations and syncs */
@@ -80,7 +81,7 @@ static void repage_test_live(struct ledger_bench *bench) {
 static void repage_test_make_old(struct ledger_bench *bench) {
     ledger_close(bench->ledger);
     file_sql(bench->path,
-             "DELETE FROM meta WHERE key = 'note 1'; PRAGMA journal_mode = DELETE; PRAGMA page_size = 4096; VACUUM");
+             "DELETE FROM meta WHERE key = 'note 1'; PRAGMA journal_mode = DELETE; PRAGMA page_size = 1024; VACUUM");
     bench_open(bench);
     struct vote vote;
     sample_signed_vote(&bench->sample, ++bench->sample.view, VOTE_NULLIFY, &(struct hash){{0}}, &vote);
@@ -175,18 +176,42 @@ static _Noreturn void repage_test_try(struct ledger_bench *bench, unsigned step)
     _exit(!was_hit ? 0 : status == STATUS_OK ? REPAGE_TEST_WENT_ON : REPAGE_TEST_WAS_HIT);
 }
 
+static unsigned repage_test_count_steps(struct ledger_bench *bench) {
+    repage_test_make_old(bench);
+    bench_open(bench);
+    steps = 0;
+    repage_test_expect(bench, true, REPAGE_PAGE_BYTES);
+    return steps;
+}
+
+/* Before the next start. */
+static void repage_test_expect_no_damage(const struct ledger_bench *bench) {
+    char path[PATH_BYTES + 8];
+    struct ledger_checked checked;
+    struct ledger_copied copied;
+    (void)snprintf(path, sizeof path, "%s.copy", bench->path);
+    const struct ledger_copy copy = {.source = bench->path, .path = path, .member = MEMBERS_MAX, .is_temporary = true};
+    assert_int_equal(ledger_copy(&copy, &copied, NULL, 0), STATUS_OK);
+    assert_int_equal(copied.height, bench->sample.height);
+    assert_int_equal(unlink(path), 0);
+    const enum status status = ledger_check(bench->path, NULL, NULL, NULL, &checked);
+    assert_true(status == STATUS_OK || status == STATUS_BUSY);
+}
+
 static void any_write_or_sync_fails_or_is_the_last_then_nothing_is_lost(void **state) {
     struct ledger_bench *bench = *state;
     for (fault = 0; fault < REPAGE_TEST_FAULTS; fault++) {
+        const unsigned all_steps = repage_test_count_steps(bench);
         unsigned step = 0, went_on = 0;
         for (int ended = 1; ended != 0;) {
             repage_test_make_old(bench);
             /* The journal takes three writes for each page. */
-            step += step >= 24 && step < 84 ? 7 : 1;
+            step += step >= 16 && step + 32 < all_steps ? 17 : 1;
             pid_t child = fork();
             if (child == 0) repage_test_try(bench, step);
             assert_int_equal(waitpid(child, &ended, 0), child);
             assert_true(WIFEXITED(ended) && (ended == 0 || WEXITSTATUS(ended) >= REPAGE_TEST_WAS_HIT));
+            if (fault == REPAGE_TEST_KILL) repage_test_expect_no_damage(bench);
             bench_open(bench);
             assert_int_equal(repage_test_number(bench, "SELECT count(*) FROM meta WHERE key = 'note 1'"),
                              WEXITSTATUS(ended) != REPAGE_TEST_WAS_HIT);

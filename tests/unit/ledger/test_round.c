@@ -37,7 +37,7 @@ static void many_views_then_few_rows_and_none_of_them_visited(void **state) {
         assert_in_range(rows, 3, 20);
         sample_persist_height(&bench->sample, &bench->storage, NULL, 0, true);
         assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-        assert_int_equal(round_test_count(bench, ROWS), rows);
+        assert_in_range(round_test_count(bench, ROWS), 0, rows);
         round_test_expect(bench, 0);
     }
     file_kill(bench->path, bench->ledger);

@@ -122,8 +122,8 @@ static off_t shelf_segment_bytes(unsigned number) {
 }
 
 static uint64_t shelf_version(void) {
-    uint64_t version = 0;
-    assert_int_equal(database_number(shelf.ledger->database, "PRAGMA user_version", &version), STATUS_OK);
+    uint32_t version = 0;
+    assert_int_equal(database_version(shelf.ledger->database, &version), STATUS_OK);
     return version;
 }
 
