@@ -60,6 +60,10 @@ def limit(tested: int, others: int, surer: int, confidence: int | Fraction) -> i
     return next((b for b in range(others) if 100 * chance(b + surer + 1) < 100 - confidence), others)
 
 
+def prevail(mistakes: int, others: int) -> bool:
+    return mistakes >= max(3, others) and (mistakes - others) ** 2 >= 2 * (mistakes + others)
+
+
 class Draw:
     def __init__(self, members: list[Member], classes: list[str], size: int, witnesses: int, seed: str) -> None:
         self.members, self.witnesses = members, witnesses
@@ -135,12 +139,13 @@ class Draw:
         doubted: set[str] = set()
         for c in self.priors:
             found, missed = tested.count((c, c)), [str(said) for right, said in wrong if right == c]
-            if not by_class and sum(said == c for _, said in wrong) >= max(found, 2):
+            if not by_class and prevail(sum(said == c for _, said in wrong), found):
                 doubted.add(c)
             undecided = table.count(None) * tested.count((c, None)) // max(sum(it is None for _, it in tested), 1)
             reached = table.count(c) + answers.count(c) + undecided
             is_lacking = 2 * reached * len(answers) < len(self.lots) * answers.count(c)
-            if len(missed) > max(found, 1) and is_lacking and len(table) - table.count(None) > reached:
+            is_lacking &= prevail(len(missed), found + tested.count((c, None)))
+            if is_lacking and len(table) - table.count(None) > reached:
                 doubted.update(missed)
         return doubted
 

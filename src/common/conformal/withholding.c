@@ -2,8 +2,11 @@
 
 #include "base/num.h"
 
-/* One answer can be a slip of the checker's. */
-enum { WITHHOLDING_MISTAKES_MIN = 2 };
+/* A single class has few tests, and an answer or two can be slips of the checker's. So its mistakes must be more than chance
+ * explains: at least three, and ahead by 1.4 standard deviations. */
+static bool withholding_prevail(uint64_t mistakes, uint64_t others) {
+    return mistakes >= 3 && mistakes > others && (mistakes - others) * (mistakes - others) >= 2 * (mistakes + others);
+}
 
 void withholding_test(struct withholding_tally *tally, uint32_t truth, int8_t verdict) {
     struct withholding_class *class = &tally->classes[truth];
@@ -34,9 +37,10 @@ struct withholding withholding_find(const struct withholding_tally *tally, uint3
         const struct withholding_class *class = &tally->classes[c];
         right += class->found;
         wrong += class->mistaken;
-        if (!is_by_class && class->mistaken >= WITHHOLDING_MISTAKES_MIN && class->mistaken >= class->found)
+        if (!is_by_class && withholding_prevail(class->mistaken, class->found))
             found.mostly_wrong |= UINT64_C(1) << c;
-        if (class->missed < WITHHOLDING_MISTAKES_MIN || !withholding_is_missed(tally, c)) continue;
+        if (!withholding_prevail(class->missed, class->found + class->undecided) || !withholding_is_missed(tally, c))
+            continue;
         found.missed |= UINT64_C(1) << c;
         found.doubted |= class->taken_for;
     }
