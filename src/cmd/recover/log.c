@@ -286,9 +286,10 @@ static int check_ledger(struct log_walk *walk) {
                               walk->config.ledger_path, checked.findings);
     }
     if (status == STATUS_BUSY)
-        return command_refuse(walk->invocation, status_name(status),
-                              "%s: a rewrite was interrupted, and has lost nothing. Start the member once, and check again",
-                              walk->config.ledger_path);
+        return command_refuse(
+            walk->invocation, status_name(status),
+            "%s: a rewrite was interrupted, and has lost nothing. Start the member once, and check again",
+            walk->config.ledger_path);
     if (status != STATUS_OK) return explain_open(walk, status, "");
     if (walk->invocation->json)
         command_print_json(json_pack("{s:I, s:I, s:I, s:I, s:I}", "heights", (json_int_t)checked.heights, "batches",

@@ -31,9 +31,9 @@ struct gather {
     int bytes;
     sqlite3_int64 written_to;    /* the end of the latest write */
     sqlite3_int64 padding_below; /* up to here, SQLite may finish a WAL's last frame after the commit's sync */
-    struct gather_range run;   /* the latest reads that followed each other */
-    struct gather_range ahead; /* was read before it was asked for */
-    uint8_t *data;             /* the `bytes` to be written `at`, or else what is `ahead` */
+    struct gather_range run;     /* the latest reads that followed each other */
+    struct gather_range ahead;   /* was read before it was asked for */
+    uint8_t *data;               /* the `bytes` to be written `at`, or else what is `ahead` */
 };
 
 static sqlite3_vfs *plain_vfs, gathering_vfs;

@@ -353,7 +353,8 @@ static enum status check_redo_log(struct checking *checking) {
     const enum status status = redo_read(&redo, &writes);
     pending_clear(&writes);
     if (status != STATUS_CORRUPT && status != STATUS_NOT_FOUND) return status;
-    if (status == STATUS_CORRUPT || is_lagging) checking_found(checking, "redo log", 0, "the newest commits are lost");
+    if (status == STATUS_CORRUPT || is_lagging)
+        checking_found(checking, "redo log", 0, "the newest commits are lost");
     return STATUS_OK;
 }
 

@@ -50,13 +50,13 @@ struct ledger {
     struct hash chain;
     uint32_t member;
     bool is_new;
-    bool writing;        /* there are writes since the last commit */
+    bool writing;         /* there are writes since the last commit */
     bool has_transaction; /* one has begun, and this room has not ended it */
-    bool is_lagging;     /* the file says that the redo log belongs to it */
-    bool may_append;     /* to the redo log: this run's last filing has succeeded */
-    bool owes_doubt;     /* the next filing stores `doubt`, or that there is none */
-    bool height_begun;   /* it holds the next height's leaves or batches, but not its row */
-    enum status failure; /* of a write: sticky */
+    bool is_lagging;      /* the file says that the redo log belongs to it */
+    bool may_append;      /* to the redo log: this run's last filing has succeeded */
+    bool owes_doubt;      /* the next filing stores `doubt`, or that there is none */
+    bool height_begun;    /* it holds the next height's leaves or batches, but not its row */
+    enum status failure;  /* of a write: sticky */
     char error[LEDGER_ERROR_BYTES];
     char doubt[LEDGER_ERROR_BYTES]; /* about the previous run's data: ledger/mend.h */
     struct ledger_position now;

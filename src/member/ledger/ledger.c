@@ -155,7 +155,8 @@ static enum status check_structure(struct ledger *ledger, const struct detail *d
 static enum status check_meta(struct ledger *ledger, const struct detail *detail) {
     struct hash chain;
     uint32_t member;
-    TRY(detail_explain(detail, database_owner(ledger->database, &chain, &member), "reading the ledger's meta table", ""));
+    TRY(detail_explain(detail, database_owner(ledger->database, &chain, &member), "reading the ledger's meta table",
+                       ""));
     if (!hash_equal(&chain, &ledger->chain))
         return detail_explain(detail, STATUS_WRONG_CHAIN, "reading the ledger",
                               "its chain id is not that of the genesis");

@@ -9,7 +9,8 @@ struct redo_field {
     size_t at, bytes;
 };
 
-#define REDO_FIELD(name) {offsetof(struct write, name), sizeof((struct write *)0)->name}
+#define REDO_FIELD(name)                                                                                             \
+    { offsetof(struct write, name), sizeof((struct write *)0)->name }
 #define REDO_CHECKPOINT(of)                                                                                          \
     REDO_FIELD(of.checkpoint.height), REDO_FIELD(of.checkpoint.size), REDO_FIELD(of.checkpoint.root),                \
         REDO_FIELD(of.checkpoint.epoch), REDO_FIELD(of.checkpoint.threshold.numerator),                              \

@@ -11,7 +11,8 @@ enum {
     SCHEMA_VERSION_PAGES = 5,    /* a page was stored (ledger/page.h), or history was pruned (ledger/tidy.h) */
     SCHEMA_VERSION_SHARING = 6,  /* a content refers to an equal one */
     SCHEMA_VERSION_NEWEST = 6,
-    SCHEMA_LAGGING = 0x100, /* added to any of them while the newest commits may be in the redo log alone (ledger/redo.h) */
+    SCHEMA_LAGGING =
+        0x100, /* added to any of them while the newest commits may be in the redo log alone (ledger/redo.h) */
 };
 /* "cred": how `file` and SQLite tell a ledger from other databases. */
 #define SCHEMA_APPLICATION_ID 0x63726564

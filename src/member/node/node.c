@@ -344,7 +344,8 @@ static enum status open_ledger(struct node *node) {
     bool is_rewritten = false;
     status = ledger_repage(node->ledger, &is_rewritten);
     if (status != STATUS_OK) node_log(LOG_ERROR, "%s", ledger_error_text(node->ledger));
-    if (is_rewritten) node_log(LOG_INFO, "rewrote the ledger with pages of 4 KiB, which make large reports and backups faster");
+    if (is_rewritten)
+        node_log(LOG_INFO, "rewrote the ledger with pages of 4 KiB, which make large reports and backups faster");
     return status;
 }
 

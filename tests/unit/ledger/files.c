@@ -138,7 +138,8 @@ static bool files_disk_is_full;
 __attribute__((weak)) ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) {
     char link[64], name[PATH_BYTES + 16] = "";
     (void)snprintf(link, sizeof link, "/proc/self/fd/%d", file);
-    const bool is_full = files_disk_is_full && readlink(link, name, sizeof name - 1) > 0 && strstr(name, "-redo") != NULL;
+    const bool is_full =
+        files_disk_is_full && readlink(link, name, sizeof name - 1) > 0 && strstr(name, "-redo") != NULL;
     return is_full ? file_write_nothing(file, data, bytes, at) : syscall(SYS_pwrite64, file, data, bytes, at);
 }
 

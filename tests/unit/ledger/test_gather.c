@@ -133,8 +133,8 @@ static void pages_read_back_and_rewritten_before_the_commit_then_whole(void **st
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(any_write_of_a_small_commit_fails_then_it_is_reported_and_later_commits_stay, set_up_empty,
-                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(any_write_of_a_small_commit_fails_then_it_is_reported_and_later_commits_stay,
+                                        set_up_empty, bench_tear_down),
         cmocka_unit_test_setup_teardown(log_used_for_the_first_time_then_written_by_blocks_and_folded_in_few_reads,
                                         set_up_empty, bench_tear_down),
         cmocka_unit_test_setup_teardown(any_write_of_a_large_commit_fails_then_none_of_it_stays, set_up_empty,

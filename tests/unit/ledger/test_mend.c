@@ -38,7 +38,8 @@ static enum file_part mend_test_part_of(int file) {
     (void)snprintf(link, sizeof link, "/proc/self/fd/%d", file);
     const char *base = readlink(link, name, sizeof name - 1) > 0 ? strstr(name, "/" LEDGER_FILE) : NULL;
     enum file_part part = 0;
-    while (part < FILE_PARTS_COUNT && (base == NULL || strcmp(base + sizeof LEDGER_FILE, FILE_PARTS[part]) != 0)) part++;
+    while (part < FILE_PARTS_COUNT && (base == NULL || strcmp(base + sizeof LEDGER_FILE, FILE_PARTS[part]) != 0))
+        part++;
     return part;
 }
 
@@ -177,7 +178,8 @@ static struct {
 } cut;
 
 /* Some or all of these blocks turn to junk, also their bytes that nobody has written. */
-static struct file_log mend_test_spoil(struct mend_bench *bench, enum file_part part, const bool *blocks, bool is_all) {
+static struct file_log mend_test_spoil(struct mend_bench *bench, enum file_part part, const bool *blocks,
+                                       bool is_all) {
     const struct file_log file = file_read_part(bench->path, part);
     for (size_t at = 0; at < file.bytes; at += DISK_BLOCK_BYTES)
         if (blocks[at / DISK_BLOCK_BYTES] && (is_all || prng_chance(&bench->prng, 1, 3)))
@@ -294,8 +296,8 @@ static void mend_test_damage(struct mend_bench *bench, enum mend_test_harm harm)
     write_well(bench, 4);
     kill_it(bench);
     const struct file_log log = file_read_part(bench->path, part);
-    const size_t at = part == FILE_WAL ? prng_below(&bench->prng, log.bytes / 2)
-                                       : REDO_BLOCK_BYTES + prng_below(&bench->prng, 200);
+    const size_t at =
+        part == FILE_WAL ? prng_below(&bench->prng, log.bytes / 2) : REDO_BLOCK_BYTES + prng_below(&bench->prng, 200);
     log.data[at] ^= (uint8_t)(1u << prng_below(&bench->prng, 8));
     file_write_part(bench->path, part, harm == HARM_WAL_GONE || harm == HARM_REDO_GONE ? (struct file_log){0} : log);
     free(log.data);

@@ -190,7 +190,8 @@ static void repage_test_expect_no_damage(const struct ledger_bench *bench) {
     struct ledger_checked checked;
     struct ledger_copied copied;
     (void)snprintf(path, sizeof path, "%s.copy", bench->path);
-    const struct ledger_copy copy = {.source = bench->path, .path = path, .member = MEMBERS_MAX, .is_temporary = true};
+    const struct ledger_copy copy = {
+        .source = bench->path, .path = path, .member = MEMBERS_MAX, .is_temporary = true};
     assert_int_equal(ledger_copy(&copy, &copied, NULL, 0), STATUS_OK);
     assert_int_equal(copied.height, bench->sample.height);
     assert_int_equal(unlink(path), 0);
