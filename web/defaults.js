@@ -36,17 +36,23 @@ function promiseFlaw({ claim, belief, roster }, { oneIn, allowIndependent, allow
 const canChange = ({ claim, belief }) => claim === 'list' || claim === 'absence'
   || (claim === 'belief' && (belief.standing?.closed === 0n || (belief.topic && belief.modeName === 'pool')));
 
+/** New signatures don't make an old verdict recent. @type {(result: any, timeUs: number, notBeforeUs: number) => Flaw | false} */
+function namedAgeFlaw(result, timeUs, notBeforeUs) {
+  const { claim, belief } = result;
+  const verdictUs = claim === 'belief' && !canChange(result) ? Number(belief.standing?.sinceUs ?? belief.endedUs ?? 0) : timeUs;
+  if (Math.min(timeUs, verdictUs || timeUs) < notBeforeUs) return flaw('STALE', null, 'it is older than you allow');
+  return !verdictUs && flaw('AGE_UNKNOWN', 'valid-only', 'its verdict was reached before rules 13, and has no signed time');
+}
+
 /** A number may have been measured long before and still be the latest, so by default the state's time counts. @type {Rule} */
 function ageFlaw(result, { nowUs = 1000 * Date.now(), maxAgeUs }) {
-  const { state, asOfUs, isVerdict, claim, belief } = result;
+  const { state, asOfUs, isVerdict } = result;
   const isNamed = maxAgeUs !== undefined;
   if (!isNamed && !canChange(result)) return false;
   const timeUs = isNamed || isVerdict ? Number(asOfUs) : Math.min(Number(state.timeUs), Number(state.settledUs ?? state.timeUs));
   if (timeUs > nowUs + AHEAD_US) return flaw('CLOCK_AHEAD', isNamed ? null : 'valid-only', 'it is from the future, so its age is unknown');
   if (!isNamed) return timeUs + AGE_US < nowUs && flaw('STALE', 'max-age', 'it is more than an hour old, and may have changed since');
-  const verdictUs = claim === 'belief' && !canChange(result) ? Number(belief.standing?.sinceUs ?? belief.endedUs ?? 0) : timeUs;
-  if (Math.min(timeUs, verdictUs || timeUs) + maxAgeUs < nowUs) return flaw('STALE', null, 'it is older than you allow');
-  return !verdictUs && flaw('AGE_UNKNOWN', 'valid-only', 'its verdict was reached before rules 13, and has no signed time');
+  return namedAgeFlaw(result, timeUs, nowUs - maxAgeUs);
 }
 
 /** Whoever serves a table chooses its end, and can take its count off. @type {Rule} */

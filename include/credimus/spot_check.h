@@ -34,7 +34,7 @@ struct credimus_stamp {
     uint32_t witnesses;                 /* how many members make a subject a case, and back an answer */
     char seed[CREDIMUS_DRAW_SEED_SIZE]; /* letters and digits, which no member could have guessed when it voted */
     uint8_t digest[32];                 /* of the votes */
-    /* Verdicts that the sample shows to be mostly wrong, or to hide a class, become CREDIMUS_SPOT_UNSURE. A new draw sets it. */
+    /* Not 0: verdicts that the sample shows to be mostly wrong, or to hide a class, become CREDIMUS_SPOT_UNSURE. */
     uint8_t withholds;
 };
 
@@ -55,7 +55,7 @@ struct credimus_draw {
 /* SIZE_MAX if there can be no such draw. */
 size_t credimus_draw_size(const struct credimus_votes *votes, uint32_t sample_size);
 
-/* For a new draw, set the `size` and `seed` of the stamp, and leave the rest zero; `witnesses` is then a third of the members, rounded up.
+/* For a new draw, set the `size`, `seed` and `withholds` of the stamp, and leave the rest zero; `witnesses` is then a third of the members, rounded up.
  * With the whole stamp of an earlier draw, this repeats it, and refuses other votes. */
 int credimus_spot_draw(const struct credimus_votes *votes, const struct credimus_stamp *stamp,
                        struct credimus_draw *draw, size_t size, const char **fault);

@@ -398,7 +398,7 @@ class SpotCheck:
             remedy = fewer if outlook.fewer_witnesses else "the members abstain on the others"
             warnings.warn(f"at most {outlook.backed} of {outlook.cases} cases can be decided; {remedy}", stacklevel=3)
         size = self._advise(outlook.cases, terms) if size == "auto" else size
-        return _library.Stamp(size=_whole(size, "size", 2, SAMPLE_MAX), witnesses=count, seed=word)
+        return _library.Stamp(size=_whole(size, "size", 2, SAMPLE_MAX), witnesses=count, seed=word, withholds=True)
 
     def _advise(self, cases: int, terms: _library.SpotTerms) -> int:
         if not terms.is_by_class:

@@ -140,7 +140,7 @@ def survives(copy: Machine, name: str, is_deleted: bool, token: Path) -> None:
     host = ("--url", url, "--token", token, "--ca", token.with_name("member.crt"), "--spool", copy.root / "spool")
     report(FIRST)
     lists(copy, EARLY, LOST, FIRST)
-    if (name in ("ledger.db-wal", "ledger.db-redo") or row in MAY_BE_DELETED) and not is_deleted:
+    if name == "ledger.db-redo" or ((name == "ledger.db-wal" or row in MAY_BE_DELETED) and not is_deleted):
         # These may be empty or absent at a start, so the member must have looked since.
         await_pass(copy.metrics, "files")
     path.unlink(missing_ok=True) if is_deleted else path.write_bytes(b"")

@@ -132,7 +132,7 @@ static enum status draw_stamp(struct draw_state *state, char ret_text[CREDIMUS_S
         (stamp->members != state->votes.members_count || memcmp(stamp->digest, digest.bytes, HASH_BYTES) != 0))
         return library_refuse(STATUS_CONFLICT,
                               "votes: they have changed since the draw, or the sample is of other votes", ret_fault);
-    const bool withholds = stamp->members == 0 || stamp->withholds;
+    const bool withholds = stamp->withholds;
     stamp->members = state->votes.members_count;
     memcpy(stamp->digest, digest.bytes, HASH_BYTES);
     stamp->withholds = false;

@@ -139,6 +139,7 @@ enum status spot_draw_from_files(struct spot_sample *sample, struct spot_votes *
     if (is_advised || spot_only_draws(invocation) || spot_has_page(sample->session))
         sample->outlook = draw_foresee(&sample->votes->all, sample->votes->crowd, stamp->witnesses);
     if (is_advised) TRY(spot_advise_size(sample, sample->outlook.cases, &stamp->size));
+    if (stamp->members == 0) stamp->withholds = true; /* a new draw */
     TRY(spot_draw(sample));
     if (option_given(invocation, SPOT_SEED))
         spot_texts_add(&sample->session->notes,
