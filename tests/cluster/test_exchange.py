@@ -286,7 +286,12 @@ def check_csv(cluster):
         assert float(row["posterior"]) == belief["posterior"][place], row
         assert int(row["log_odds_quanta"]) == belief["log_odds_quanta"][place], row
         assert not row["title"].startswith(("=", "+", "-", "@")) and not row["hypothesis"].startswith("-"), row
-    assert any(row["question"] == evil for row in rows)
+    assert any(row["question"] == evil for row in rows) and not any(row["certificate_sha256"] for row in rows)
+    folder = os.path.join(cluster.directory, "saved")
+    out = done(credimus(cluster, "export", m0.directory, "--format", "csv", "--certificates", folder)).stdout
+    assert any(len(row["certificate_sha256"]) == 64 for row in csv.DictReader(io.StringIO(out)))
+    for brief, whole in zip(*(m0.get(f"/v1/questions?brief={it}")["questions"] for it in ("true", "false")), strict=True):
+        assert brief.items() < whole.items(), brief
 
 
 def check_stix(cluster, folder):

@@ -111,6 +111,7 @@ struct export_format {
     void (*end)(struct export *export);
     const char *if_empty; /* why nothing is written without a belief; NULL: it is */
     bool has_patterns;
+    bool is_brief; /* it takes only a belief's main fields, and certificates only if they are saved */
 };
 
 static int export_get(struct export *export, const char *path, struct reply *ret_reply) {
@@ -452,7 +453,8 @@ static int export_take(struct export *export, json_t *belief) {
     int code = export_wants(export, belief) ? export_add_marking(export, belief) : COMMAND_DONE;
     if (code != COMMAND_DONE || !export_wants(export, belief)) return code;
     markings_note_name(export_marking_of(belief));
-    code = add_certificate(export, belief);
+    if (!export->format->is_brief || option_given(export->invocation, OPTION_CERTIFICATES))
+        code = add_certificate(export, belief);
     if (code != COMMAND_DONE || !export_wants(export, belief)) return code;
     export->questions++;
     export->passed += !export->format->put(export, belief);
@@ -510,8 +512,8 @@ static int export_take_all(struct export *export) {
     export->progress.visible &= export->output.path != NULL || !isatty(STDOUT_FILENO);
     do {
         struct reply reply;
-        (void)snprintf(path, sizeof path, "/v1/questions?limit=%d%s%s", PAGE, cursor[0] != '\0' ? "&cursor=" : "",
-                       cursor);
+        (void)snprintf(path, sizeof path, "/v1/questions?limit=%d%s%s%s", PAGE,
+                       export->format->is_brief ? "&brief=true" : "", cursor[0] != '\0' ? "&cursor=" : "", cursor);
         code = export_get(export, path, &reply);
         if (code != COMMAND_DONE) break;
         code = export_take_page(export, reply.json);
@@ -624,9 +626,9 @@ static int export_run(const struct invocation *invocation) {
     static const char *const formats[] = {"stix", "csv", "json", "ballots", BLOCKLIST_FORMAT_NAMES, NULL};
     static const struct export_format writers[] = {
         {export_begin_stix, export_put_stix, export_end_array,
-         "no question qualifies as an indicator, so nothing was written", true},
-        {export_begin_csv, export_put_csv, NULL, NULL, false},
-        {export_begin_json, export_put_element, export_end_array, NULL, false}};
+         "no question qualifies as an indicator, so nothing was written", true, false},
+        {export_begin_csv, export_put_csv, NULL, NULL, false, true},
+        {export_begin_json, export_put_element, export_end_array, NULL, false, false}};
     struct export export = {.invocation = invocation};
     const char *format;
     size_t index = 0;

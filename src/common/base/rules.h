@@ -85,11 +85,12 @@ enum {
     RULES_STRICT_FINDING = 12, /* only the drawn cases that test a jury's bound count towards "kept" */
     RULES_LASTING_CHECKS = 12, /* a spot check outlasts new keys, checkers and successors, and can be abandoned */
 
-    RULES_TRACKS = 13,        /* a topic of questions earns its verdicts from the answers of a checker */
-    RULES_NO_PANELS = 13,     /* no new panels other than numbers, no new families, and no detectors of panels */
-    RULES_MOVE_SNAPSHOT = 13, /* the first block under new rules takes a snapshot */
-    RULES_END_TIMES = 13,     /* the record of an asked question says when it has ended */
-    RULES_WITHHOLDING = 13,   /* a spot check withholds verdicts that are mostly wrong, or hide a class */
+    RULES_TRACKS = 13,            /* a topic of questions earns its verdicts from the answers of a checker */
+    RULES_NO_PANELS = 13,         /* no new panels other than numbers, no new families, and no detectors of panels */
+    RULES_MOVE_SNAPSHOT = 13,     /* the first block under new rules takes a snapshot */
+    RULES_ALIGNED_QUESTIONS = 13, /* in a snapshot, runs of questions begin a chunk */
+    RULES_END_TIMES = 13,         /* the record of an asked question says when it has ended */
+    RULES_WITHHOLDING = 13,       /* a spot check withholds verdicts that are mostly wrong, or hide a class */
 };
 
 /* Whether this release supports them. */

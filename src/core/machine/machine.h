@@ -339,7 +339,8 @@ uint32_t machine_snapshot_pages(const struct machine *machine);
 /* Length of the snapshot of the last executed height, which is at least 1 and ends no epoch (checked). O(state). */
 uint64_t machine_snapshot_bytes(const struct machine *machine);
 /* Hands it over in chunks of SNAPSHOT_CHUNK_BYTES, the last one shorter: the leading ones to `chunk`, and the pages to
- * `shared`. Pages that did not go through the port `page` are first offered here. None of them may call the machine. */
+ * `shared`. Pages that did not go through the port `page` are first offered here. None of them may call the machine.
+ * With many questions, leading chunks go as pages too. If `chunk` is NULL, they are left out. */
 void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *page, machine_shared *shared,
                   void *context);
 /* Whether pages of rows are part of it. Never so before rules 5, nor in a founding state. */

@@ -96,3 +96,24 @@ void pages_visit(const struct pages_visitor *visitor, const struct hash *leaf, s
         (void)visitor->store(visitor->context, visitor->height, leaf, bytes);
     visitor->shared(visitor->context, leaf);
 }
+
+bool pages_are_aligned(const struct setting *setting, uint32_t questions) {
+    return setting->rules >= RULES_ALIGNED_QUESTIONS && questions > PAGES_QUESTIONS_RUN;
+}
+
+void pages_align(const struct setting *setting, uint32_t questions, uint32_t index, uint32_t run,
+                 struct outlet *outlet) {
+    if (index % run != 0 || !pages_are_aligned(setting, questions)) return;
+    outlet_put_u32(outlet, (uint32_t)(-(outlet->bytes + sizeof(uint32_t)) % SNAPSHOT_CHUNK_BYTES));
+    outlet_fill(outlet);
+}
+
+/* Saving again shows whether that many zeros were right. */
+enum status pages_skip_alignment(const struct setting *setting, uint32_t questions, uint32_t index, uint32_t run,
+                                 struct reader *reader) {
+    uint32_t bytes;
+    struct slice zeros;
+    if (index % run != 0 || !pages_are_aligned(setting, questions)) return STATUS_OK;
+    TRY(reader_u32_to(reader, SNAPSHOT_CHUNK_BYTES - 1, &bytes));
+    return reader_take(reader, bytes, &zeros);
+}

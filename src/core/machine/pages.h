@@ -41,4 +41,13 @@ void pages_visit(const struct pages_visitor *visitor, const struct hash *leaf, s
 void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch,
                 const struct pages_visitor *visitor);
 
+/* Questions that have ended fill most of an old group's snapshot, and don't change. From rules 13 on, each `run` of them begins a
+ * chunk, so that a change moves no bytes beyond its run, and the other chunks can be stored once, like pages. Call these before each. */
+enum { PAGES_QUESTIONS_RUN = 2048, PAGES_ACCOUNTS_RUN = 32768 };
+bool pages_are_aligned(const struct setting *setting, uint32_t questions);
+void pages_align(const struct setting *setting, uint32_t questions, uint32_t index, uint32_t run,
+                 struct outlet *outlet);
+enum status pages_skip_alignment(const struct setting *setting, uint32_t questions, uint32_t index, uint32_t run,
+                                 struct reader *reader) MUST_USE;
+
 #endif

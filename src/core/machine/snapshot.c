@@ -104,8 +104,10 @@ static void save_levels(const struct machine *machine, struct outlet *outlet) {
 static void save_registry(const struct machine *machine, struct outlet *outlet) {
     const struct registry *registry = &machine->registry;
     outlet_put_u32(outlet, registry->count);
-    for (uint32_t i = 0; i < registry->count; i++)
+    for (uint32_t i = 0; i < registry->count; i++) {
+        pages_align(&machine->setting, registry->count, i, PAGES_QUESTIONS_RUN, outlet);
         entry_save(&registry->entries[i], machine_places(machine), is_paged(machine), outlet);
+    }
 }
 
 /* Without the pages. `is_finished`: the state record is in the log already. */
@@ -154,21 +156,45 @@ void machine_save(const struct machine *machine, outlet_piece *chunk, void *cont
     outlet_close(&outlet);
 }
 
-static void snapshot_hand_over(struct machine *machine, bool is_finished, outlet_piece *chunk,
-                               const struct pages_visitor *visitor) {
+static void snapshot_hand_over_rest(struct machine *machine, bool is_finished, outlet_piece *chunk, void *context) {
     struct outlet outlet;
-    outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, chunk, visitor->context);
+    outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, chunk, context);
     save_rest(machine, is_finished, &outlet);
     outlet_close(&outlet);
+}
+
+static void snapshot_hand_over_pages(struct machine *machine, const struct pages_visitor *visitor) {
     if (is_paged(machine)) pages_each(&machine->pages, &machine->registry, machine->membership.roster.epoch, visitor);
     sealed_ids_each_page(&machine->subjects.sealed, visitor);
     waiting_each_page(&machine->subjects.waiting, visitor);
     extents_each_page(&machine->extents, visitor->shared, visitor->context);
 }
 
+struct snapshot_keeper {
+    struct pages_visitor visitor;
+    outlet_piece *chunk;
+};
+
+/* A page is a whole chunk. */
+static void snapshot_keep_as_page(void *context, struct slice chunk) {
+    const struct snapshot_keeper *keeper = context;
+    struct hash leaf;
+    if (chunk.bytes < SNAPSHOT_CHUNK_BYTES) {
+        keeper->chunk(keeper->visitor.context, chunk);
+        return;
+    }
+    merkle_leaf(chunk, &leaf);
+    pages_visit(&keeper->visitor, &leaf, chunk);
+}
+
 void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *page, machine_shared *shared,
                   void *context) {
-    snapshot_hand_over(machine, true, chunk, &(struct pages_visitor){context, machine->setting.height, page, shared});
+    struct snapshot_keeper keeper = {{context, machine->setting.height, page, shared}, chunk};
+    if (chunk != NULL && pages_are_aligned(&machine->setting, machine->registry.count))
+        snapshot_hand_over_rest(machine, true, snapshot_keep_as_page, &keeper);
+    else if (chunk != NULL)
+        snapshot_hand_over_rest(machine, true, chunk, context);
+    snapshot_hand_over_pages(machine, &keeper.visitor);
 }
 
 uint64_t machine_snapshot_bytes(const struct machine *machine) {
@@ -191,8 +217,8 @@ static void commit_snapshot(struct machine *machine) {
     struct snapshot_hasher hasher;
     machine->snapshot = (struct record_snapshot){.height = machine->setting.height};
     snapshot_hasher_init(&hasher);
-    snapshot_hand_over(machine, false, snapshot_hash_chunk,
-                       &(struct pages_visitor){.context = &hasher, .shared = snapshot_hash_page});
+    snapshot_hand_over_rest(machine, false, snapshot_hash_chunk, &hasher);
+    snapshot_hand_over_pages(machine, &(struct pages_visitor){.context = &hasher, .shared = snapshot_hash_page});
     struct record_snapshot record = snapshot_hasher_record(&hasher, machine->setting.height);
     commit_to(machine, &record);
 }
@@ -279,7 +305,10 @@ static enum status load_entry(struct machine *machine, struct reader *reader, st
 static enum status load_registry(struct machine *machine, struct reader *reader, struct reader *pages) {
     uint32_t count;
     TRY(reader_u32_to(reader, machine->registry.capacity, &count));
-    for (uint32_t i = 0; i < count; i++) TRY(load_entry(machine, reader, pages));
+    for (uint32_t i = 0; i < count; i++) {
+        TRY(pages_skip_alignment(&machine->setting, count, i, PAGES_QUESTIONS_RUN, reader));
+        TRY(load_entry(machine, reader, pages));
+    }
     return STATUS_OK;
 }
 

@@ -166,8 +166,8 @@ static void render_put_capped(struct text *text, const struct notes *notes, cons
     if (capped > 0) text_format(text, ", \"capped\": %" PRIu32, capped);
 }
 
-void render_belief(struct text *text, const struct notes *notes, const struct record_belief *belief,
-                   enum finality finality) {
+/* The object stays open. */
+static void render_open_belief(struct text *text, const struct record_belief *belief, enum finality finality) {
     static const char *const finalities[] = {"local", "committed", "provisional", "final"};
     text_put_text(text, "{\"question\": ");
     text_put_hex(text, belief->question.bytes, QUESTION_ID_BYTES);
@@ -176,24 +176,38 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
     text_format(text, ", \"mode\": \"%s\"", question_mode_name(belief->mode));
     render_put_hypotheses(text, belief);
     render_outcome(text, belief);
+    text_format(text, ", \"finality\": \"%s\"", finalities[finality]);
+    render_put_numbers(text, belief);
+    text_format(text,
+                ", \"flip_margin\": %" PRIu32 ", \"contributors\": %" PRIu32 ", \"items\": %" PRIu64
+                ", \"height\": %" PRIu64,
+                belief->flip_margin, belief->contributors, belief->items, belief->height);
+    render_put_support(text, belief);
+    purpose_put(text, belief);
+}
+
+void render_brief_belief(struct text *text, const struct record_belief *belief, enum finality finality) {
+    render_open_belief(text, belief, finality);
+    if (record_belief_is_case(belief)) render_put_terms(text, NULL, belief);
+    text_put_text(text, "}");
+}
+
+void render_belief(struct text *text, const struct notes *notes, const struct record_belief *belief,
+                   enum finality finality) {
+    render_open_belief(text, belief, finality);
     render_put_family(text, belief);
     render_put_calibrated(text, notes != NULL ? notes->machine : NULL, belief);
     render_opening(text, belief);
-    text_format(text, ", \"finality\": \"%s\"", finalities[finality]);
-    render_put_numbers(text, belief);
-    text_format(text, ", \"flip_margin\": %" PRIu32 ", \"intervals\": {", belief->flip_margin);
+    text_put_text(text, ", \"intervals\": {");
     render_put_interval(text, "live", &belief->live);
     text_put_text(text, ", ");
     render_put_interval(text, "safe", &belief->safe);
-    text_format(text, "}, \"contributors\": %" PRIu32 ", \"items\": %" PRIu64, belief->contributors, belief->items);
-    text_format(text, ", \"height\": %" PRIu64 ", \"threshold\": \"%" PRIu32 "/%" PRIu32 "\"", belief->height,
-                belief->threshold.numerator, belief->threshold.denominator);
-    render_put_support(text, belief);
+    text_put_text(text, "}");
+    render_threshold(text, "threshold", belief->threshold);
     render_put_terms(text, notes, belief);
     render_put_capped(text, notes, belief);
     promise_render(text, belief, notes != NULL ? machine_roster(notes->machine) : NULL);
     jury_put_case(text, belief);
-    purpose_put(text, belief);
     if (notes != NULL) {
         render_asker_and_shortfall(text, notes->machine, belief);
         purpose_put_readings(text, notes->machine, belief, finality == FINALITY_LOCAL);

@@ -34,8 +34,11 @@ static void questions_put_page(struct request *request, struct text *text) {
             !search_admits(request->search, &question.belief))
             continue;
         text_put_text(text, separator);
-        render_belief(text, &notes, &question.belief,
-                      render_finality(&question.belief, false, http_certified_height(http)));
+        const enum finality finality = render_finality(&question.belief, false, http_certified_height(http));
+        if (request->is_brief)
+            render_brief_belief(text, &question.belief, finality);
+        else
+            render_belief(text, &notes, &question.belief, finality);
         separator = ", ";
     }
     text_format(text, "], \"total\": %" PRIu64 ", \"matched\": %" PRIu64,

@@ -240,11 +240,6 @@ static enum status restore_begin(struct restoring *restoring, uint64_t *ret_next
     return restore_log_failure(status, "snapshot behind height", ledger_base(node->ledger) - 1);
 }
 
-static void drop_chunk(void *context, struct slice chunk) {
-    (void)context;
-    (void)chunk;
-}
-
 static void restore_drop_shared(void *context, const struct hash *leaf) {
     (void)context;
     (void)leaf;
@@ -254,7 +249,7 @@ static void restore_drop_shared(void *context, const struct hash *leaf) {
 static void mend_pages(struct node *node) {
     struct machine *machine = replica_machine(node->replica);
     if (machine_height(machine) == 0 || machine_next_roster(machine) != NULL) return;
-    machine_keep(machine, drop_chunk, ledger_persist_page, restore_drop_shared, node->ledger);
+    machine_keep(machine, NULL, ledger_persist_page, restore_drop_shared, node->ledger);
 }
 
 /* Replays the stored heights, as far as they can be read. */

@@ -46,13 +46,13 @@ static void decided_belief_then_all_its_fields(void **state) {
     render_test_expect(
         &belief, FINALITY_FINAL,
         "{\"question\": \"000102030405060708090a0b0c0d0e0f\", \"title\": \"Is \\\"x\\\" so?\", \"mode\": \"pool\", "
-        "\"hypotheses\": [\"no\", \"yes\"], \"status\": \"decided\", \"outcome\": \"yes\", \"family\": null, "
-        "\"calibrated\": null, \"opening\": \"ordinary\", \"canary\": null, \"finality\": \"final\", "
+        "\"hypotheses\": [\"no\", \"yes\"], \"status\": \"decided\", \"outcome\": \"yes\", \"finality\": \"final\", "
         "\"posterior\": [0.010000000001332443, 0.9899999999986676], \"log_odds_quanta\": [-4595119850, 0], "
-        "\"flip_margin\": 2, \"intervals\": {\"live\": {\"members\": 1, \"low\": -5, \"high\": 9007199254740993}, "
-        "\"safe\": {\"members\": 1, \"low\": null, \"high\": null}}, \"contributors\": 3, \"items\": 12, "
-        "\"height\": 7, \"threshold\": \"3/4\", \"support\": null, \"terms\": null, \"topic\": null, "
-        "\"disputed\": false, \"subject\": null, \"standing\": null, \"number\": null}");
+        "\"flip_margin\": 2, \"contributors\": 3, \"items\": 12, \"height\": 7, \"support\": null, \"topic\": null, "
+        "\"disputed\": false, \"subject\": null, \"standing\": null, \"number\": null, \"family\": null, "
+        "\"calibrated\": null, \"opening\": \"ordinary\", \"canary\": null, "
+        "\"intervals\": {\"live\": {\"members\": 1, \"low\": -5, \"high\": 9007199254740993}, "
+        "\"safe\": {\"members\": 1, \"low\": null, \"high\": null}}, \"threshold\": \"3/4\", \"terms\": null}");
 }
 
 static void number_that_stays_open_then_its_values_as_text(void **state) {

@@ -1,6 +1,7 @@
 /* Trimmed questions in the state machine: their promise, while members come and go and the state is saved and loaded. */
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include <cmocka.h>
@@ -14,6 +15,7 @@
 #include "machine/questions/question_entry.h"
 #include "machine/state.h"
 #include "stage.h"
+#include "wire/snapshot.h"
 
 #define NAT QUANTA_PER_NAT
 
@@ -235,6 +237,65 @@ static void the_longest_record_fits_its_room(void **state) {
     }
 }
 
+/* A store of pages, which counts the bytes that it had to take. */
+static struct {
+    struct hash leaves[256];
+    size_t count, new_bytes;
+    struct snapshot_hasher hasher;
+} store;
+
+static bool promise_test_store_page(void *context, uint64_t height, const struct hash *leaf, struct slice bytes) {
+    (void)context;
+    (void)height;
+    for (size_t i = 0; i < store.count; i++)
+        if (hash_equal(&store.leaves[i], leaf)) return true;
+    assert_true(store.count < 256);
+    if (bytes.bytes > 0) store.leaves[store.count++] = *leaf;
+    store.new_bytes += bytes.bytes;
+    return bytes.bytes > 0;
+}
+
+static void promise_test_store_chunk(void *hasher, struct slice chunk) {
+    store.new_bytes += chunk.bytes;
+    snapshot_hash_chunk(hasher, chunk);
+}
+
+static void promise_test_share_page(void *hasher, const struct hash *leaf) { snapshot_hash_leaf(hasher, leaf); }
+
+/* What is handed over must be the snapshot. */
+static size_t promise_test_keep(const struct stage *stage) {
+    store.new_bytes = 0;
+    snapshot_hasher_init(&store.hasher);
+    machine_keep(machine_of(stage), promise_test_store_chunk, promise_test_store_page, promise_test_share_page,
+                 &store.hasher);
+    const struct record_snapshot record = snapshot_hasher_record(&store.hasher, machine_height(machine_of(stage)));
+    const struct slice saved = world_save(stage->world);
+    assert_int_equal(snapshot_check(&record, saved), STATUS_OK);
+    free((void *)(uintptr_t)saved.data);
+    return store.new_bytes;
+}
+
+static void a_snapshot_of_many_questions_stores_only_the_runs_that_have_changed(void **state) {
+    struct stage stage = {.book = book_new(), .now_us = 1000};
+    struct question_id ids[3 * PAGES_QUESTIONS_RUN];
+    struct genesis genesis;
+    (void)state;
+    world_genesis(4, 64 << 20, &genesis);
+    genesis.rules = RULES_NEWEST;
+    stage.world = world_new_with_interval(&genesis, stage.book, 1 << 20);
+    for (size_t i = 0; i < sizeof ids / sizeof *ids; i++) {
+        char title[32];
+        (void)snprintf(title, sizeof title, "q%zu", i);
+        assert_int_equal(stage_say(&stage, (uint32_t)i % 4, promise_test_ask(title, 2, MODE_MEDIAN), &ids[i]),
+                         STATUS_OK);
+    }
+    const size_t whole = promise_test_keep(&stage);
+    promise_test_tell(&stage, ids[0], 1, "a", 3);
+    assert_in_range(promise_test_keep(&stage), 1, whole / 2);
+    stage_check_snapshot(&stage, 1000);
+    stage_end(&stage);
+}
+
 static void a_damaged_snapshot_is_refused_or_runs_on(void **state) {
     struct stage stage = stage_with_vacant(4, 2);
     struct prng prng = prng_seeded(1);
@@ -372,6 +433,7 @@ int main(void) {
         cmocka_unit_test(without_a_deadline_it_lapses_after_a_year_unless_enough_have_ever_answered),
         cmocka_unit_test(one_member_has_almost_filled_a_table_then_the_rest_is_kept_for_the_others),
         cmocka_unit_test(the_longest_record_fits_its_room),
+        cmocka_unit_test(a_snapshot_of_many_questions_stores_only_the_runs_that_have_changed),
         cmocka_unit_test(a_damaged_snapshot_is_refused_or_runs_on),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

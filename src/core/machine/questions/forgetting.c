@@ -218,6 +218,7 @@ void forgetting_save(const struct machine *machine, struct outlet *outlet) {
     if (machine->setting.rules < RULES_FORGETTING) return;
     for (uint32_t i = 0; i < machine->registry.count; i++) {
         const struct question_entry *entry = &machine->registry.entries[i];
+        pages_align(&machine->setting, machine->registry.count, i, PAGES_ACCOUNTS_RUN, outlet);
         outlet_put_flag(outlet, entry->is_spent);
         if (entry->is_spent) outlet_put_u64(outlet, entry->spent_us);
         ownerless_save(machine, i, outlet);
@@ -227,6 +228,7 @@ void forgetting_save(const struct machine *machine, struct outlet *outlet) {
 
 static enum status forgetting_load_entry(struct machine *machine, uint32_t index, struct reader *reader) {
     struct question_entry *entry = &machine->registry.entries[index];
+    TRY(pages_skip_alignment(&machine->setting, machine->registry.count, index, PAGES_ACCOUNTS_RUN, reader));
     TRY(reader_flag(reader, &entry->is_spent));
     if (entry->is_spent) TRY(reader_u64_to(reader, machine->setting.now_us, &entry->spent_us));
     const struct hash key = forgetting_key_of(&machine->registry, index);

@@ -189,6 +189,7 @@ struct request {
     struct search_query questions;
     uint32_t types; /* a set of enum event_type; 0: all */
     bool is_of_question;
+    bool is_brief;
     char instance[REFUSAL_INSTANCE_BYTES]; /* the path, for problems */
 
     uint8_t *body;
