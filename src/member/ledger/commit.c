@@ -83,7 +83,8 @@ static enum status commit_file(struct ledger *ledger, bool is_lagging) {
     TRY(commit_store_filing(ledger, &filing, is_lagging));
     TRY(segment_sync(&ledger->segment));
     TRY(database_run(ledger->statements[STATEMENT_COMMIT]));
-    CHECK(sqlite3_get_autocommit(ledger->database) != 0);
+    const bool has_ended = sqlite3_get_autocommit(ledger->database) != 0;
+    CHECK(has_ended);
     ledger->has_transaction = ledger->owes_doubt = false;
     ledger->may_append = ledger->is_lagging = is_lagging;
     ledger->filed = ledger->now;

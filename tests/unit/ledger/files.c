@@ -134,9 +134,12 @@ static ssize_t file_write_nothing(int file, const void *data, size_t bytes, off_
 
 static bool files_disk_is_full;
 
-/* It stands in front of the C library's, unless a test has its own. Segments still find room. */
-__attribute__((weak)) ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) {
+ssize_t (*file_writer)(int file, const void *data, size_t bytes, off_t at);
+
+/* It stands in front of the C library's. On a full disk, segments still find room. */
+ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) {
     char link[64], name[PATH_BYTES + 16] = "";
+    if (file_writer != NULL) return file_writer(file, data, bytes, at);
     (void)snprintf(link, sizeof link, "/proc/self/fd/%d", file);
     const bool is_full =
         files_disk_is_full && readlink(link, name, sizeof name - 1) > 0 && strstr(name, "-redo") != NULL;

@@ -2,6 +2,8 @@
 #ifndef TESTS_LEDGER_FILES_H
 #define TESTS_LEDGER_FILES_H
 
+#include <sys/types.h>
+
 #include "ledger/ledger.h"
 #include "sample.h"
 
@@ -26,6 +28,9 @@ enum file_part { FILE_TABLES, FILE_WAL, FILE_REDO, FILE_PARTS_COUNT };
 extern const char *const FILE_PARTS[FILE_PARTS_COUNT];
 struct file_log file_read_part(const char *path, enum file_part part);
 void file_write_part(const char *path, enum file_part part, struct file_log bytes);
+
+/* If it is set, the ledger's own writes go to it in place of pwrite. */
+extern ssize_t (*file_writer)(int file, const void *data, size_t bytes, off_t at);
 
 /* Runs SQL on a closed ledger, as an auditor or a vandal would; fails the test when that fails. */
 void file_sql(const char *path, const char *text);

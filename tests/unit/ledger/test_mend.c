@@ -51,10 +51,6 @@ static ssize_t mend_test_write_file(int file, const void *data, size_t bytes, of
     return syscall(SYS_pwrite64, file, data, bytes, at);
 }
 
-ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) {
-    return mend_test_write_file(file, data, bytes, at);
-}
-
 /* Under which name SQLite calls it was decided when it was built. */
 static void watch_sqlite(void) {
     sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);
@@ -95,6 +91,7 @@ static int mend_test_set_up(void **state) {
     assert_non_null(bench);
     memset(&disk, 0, sizeof disk);
     watch_sqlite();
+    file_writer = mend_test_write_file;
     bench->prng = prng_seeded(seed);
     file_make(bench->path);
     sample_init(&bench->sample);
