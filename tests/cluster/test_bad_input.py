@@ -6,7 +6,7 @@ import socket
 import subprocess
 import tempfile
 
-from cluster import WATCHDOG_S, Cluster, Refused, dice
+from cluster import WATCHDOG_S, Cluster, Member, Refused, dice
 
 
 def refused(member, path, body, code, word, **more):
@@ -78,6 +78,20 @@ def bad_starts(cluster):
         cluster.wait_until(lambda: cluster.answers(victim), "the real one answers again")
 
 
+def past_limits(member: Member, question: str) -> None:
+    """What can never fit is refused for good, in JSON and with its limit."""
+    photos = [{"question": question, "observation": f"p{i}", "llr": 0, "content": "x" * 64000} for i in range(210)]
+    for query in "", "?atomic=false&dry_run=true":
+        assert refused(member, f"/v1/evidence{query}", photos, 413, "12 MiB of contents")["accepted"] == 0
+    refused(member, "/v1/evidence?ack=" + "x" * 20000, {}, 414, "at most 16384 bytes")
+    refused(member, "/v1/evidence", {}, 431, "at most 16384 bytes", headers={"Referer": "x" * 20000})
+    connection = member.connection()
+    connection.request("POST", "/v1/evidence", iter([b" " * 2**20] * 17), {"Authorization": f"Bearer {member.token}"})
+    answer = connection.getresponse()
+    assert answer.status == 413 and "at most 16777216 bytes" in json.load(answer)["detail"]
+    connection.close()
+
+
 def main():
     with Cluster(4) as cluster:
         cluster.damages = True
@@ -104,6 +118,7 @@ def main():
         refused(m, evidence, item, 401, "UNAUTHORIZED", token=False)
         refused(m, evidence, item, 401, "UNAUTHORIZED", token="0" * 64)
         refused(m, evidence, b"x" * (17 * 1024 * 1024), 413, "TOO_LARGE")
+        past_limits(m, two)
         # The other door: garbage on the port of the peers.
         for data in (b"\x00" * 4096, b"GET / HTTP/1.1\r\n\r\n", dice().randbytes(8192), b"\x16\x03\x01\xff\xff" + b"A" * 70000):
             knock(m.config["listen"], data)

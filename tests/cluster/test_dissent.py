@@ -61,7 +61,15 @@ def one_askers_count_is_a_trouble_only_there(group: Cluster, old: str) -> None:
     )
     assert "12 of m0's 12; ALARM HERE" in group.run("members", first.directory)
     assert 'credimus_member_question_weight_here{member="3",name="m3"} 0\n' in first.metrics()
-    assert report(group, [ask(first, "after the move")], LIAR_DECIDES) == "open"
+    assert report(group, [held := ask(first, "after the move")], LIAR_DECIDES) == "open"
+    assert [it["what"] for it in first.show(held)["lacks"]] == ["weight", "lead"]
+    said = group.run("show", first.directory, held)
+    assert "m3 has lost weight" in said and "missing from m2." in said and "--independent" not in said, said
+    assert report(group, [weak := ask(first, "too weak anyway")], {0: 1, 1: 1, 3: 1}) == "open"
+    assert [it["what"] for it in first.show(weak)["lacks"]] == ["lead"]
+    assert report(group, [ended := ask(first, "ended")], LIAR_DECIDES) == "open"
+    first.post("/v1/close?ack=final", {"question": ended})
+    assert "Not enough evidence: m3 has lost weight" in group.run("show", first.directory, ended)
     assert report(group, [old], LIAR_DECIDES) == "decided"
 
 

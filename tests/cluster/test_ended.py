@@ -40,6 +40,13 @@ def crowd_them_out(cluster: Cluster, threat: str) -> None:
     assert asker.show(threat)["asker"] is None and asker.get("/v1/families")["total"] == 0, "they are in the state"
 
 
+def error_of(member: Member, path: str, body: object) -> str:
+    try:
+        return str(member.post(f"/v1/{path}", body))
+    except Refused as refusal:
+        return "BUSY" if refusal.code == 503 else str(json.loads(refusal.body)["error"])
+
+
 def check_kept(cluster: Cluster, member: Member, before: dict, family: dict) -> None:
     threat, file = before["question"], f"{cluster.directory}/kept.cert"
     shown = member.show(threat, "final")
@@ -51,6 +58,10 @@ def check_kept(cluster: Cluster, member: Member, before: dict, family: dict) -> 
     assert [report["member"] for report in evidence["evidence"]] == [0, 1, 2], evidence
     assert member.get(f"/v1/questions/{threat}/history")["points"][-1]["status"] == "decided"
     assert member.get(f"/v1/receipts/{threat}")
+    late = {"question": threat, "observation": "late"}
+    for path, body in ("evidence", late | {"llr": 1}), ("retract", late), ("close", {"question": threat}):
+        cluster.wait_until(lambda path=path, body=body: error_of(member, path, body) != "BUSY", "it takes writes")
+        assert error_of(member, path, body) == "QUESTION_CLOSED", path
     assert "malicious" in cluster.run("show", member.directory, "gone.example")
     cluster.run("certificate", member.directory, threat, "-o", file)
     assert (

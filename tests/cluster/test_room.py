@@ -41,6 +41,7 @@ def what_does_not_fit_is_refused_to_its_sender(cluster: Cluster) -> None:
     assert answer["ack"] in ("committed", "final") and answer["refusals"][0]["error"] == "STATE_FULL"
     cluster.settle()
     assert other.get("/v1/topics")["topics"][0]["subjects"] == len(reports) - answer["refused"]
+    assert answer["refusals"][0]["detail"].endswith("lapse after ten deadlines, and ballots go with their case")
     assert "propose a larger budget" in listing(filler, range(1000), expect=1)
     assert causes(other) == ["state_full"] and other.get("/readyz")
     assert "m3 holds the most" in cluster.run("status", other.directory)

@@ -27,10 +27,9 @@ static int succession_take_handover(struct succession *succession, struct slice 
                           succession->from, status_text(status));
 }
 
-/* An epoch's handover is signed a moment after its end. Every release says so in these words, and with the same status as for an
- * epoch that goes on. */
+/* An epoch's handover is signed a moment after its end. */
 static bool succession_is_pending(const struct reply *reply) {
-    return reply->status == STATUS_CODE_NOT_FOUND && strstr(reply_detail(reply), " ended, and too few") != NULL;
+    return reply->status == STATUS_CODE_NOT_FOUND && strcmp(reply_text(reply->json, "why", ""), "unsigned") == 0;
 }
 
 static enum status succession_ask(struct client *client, uint64_t epoch, struct reply *ret_reply,

@@ -73,9 +73,9 @@ static int enrolling_register(const struct site *site, struct host_setup *host, 
     struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/hosts/%s", host->name);
     STEP(site_check(site, enrolling_post(client, path, enrolling_body(site, host), &reply, &detail), &detail));
-    *ret_outcome = reply.status != 409                                  ? ENROLLING_DONE
-                   : strcmp(reply_detail(&reply), ENROLMENT_ALIVE) == 0 ? ENROLLING_ALIVE
-                                                                        : ENROLLING_TAKEN;
+    *ret_outcome = reply.status != 409                                       ? ENROLLING_DONE
+                   : strcmp(reply_text(reply.json, "why", ""), "alive") == 0 ? ENROLLING_ALIVE
+                                                                             : ENROLLING_TAKEN;
     int code = reply.status == 200 || reply.status == 409 ? COMMAND_DONE : client_refuse(site->invocation, &reply);
     if (reply.status == 200) own_addresses_settle(&host->own, reply.json);
     reply_free(&reply);

@@ -5,8 +5,9 @@
 
 enum { REMEDIES_NAMED_MAX = 8 };
 
-#define ROOM_REMEDY                                                                                                  \
-    "Raise the budget (credimus member propose DIR budget SIZE), or have whoever holds most retract or close some."
+#define ROOM_REMEDY                                                                                                                                \
+    "Raise the budget (credimus member propose DIR budget SIZE), or have whoever holds most retract from lists, or close questions that it owns. " \
+    "Questions without an owner can't be closed: they lapse after ten deadlines, if few have answered."
 
 const struct remedy remedies[] = {
     {"diverged", HEALTH_CRITICAL, "STOPPED: STATE DIVERGED",

@@ -36,8 +36,6 @@ struct token_bounds {
 #define TOKEN_AREA_MAX     (UINT64_C(1) << 48)
 /* For a host that has enrolled itself. */
 #define TOKEN_BOUNDS_OF_HOSTS ((struct token_bounds){.only_addresses = true, .for_s = UINT64_C(14) * 86400})
-/* The refusal by which a host knows that it needs another name. */
-#define ENROLMENT_ALIVE "a host of this name is alive on another machine"
 enum { TOKEN_LINE_BYTES = 8 };
 
 struct api_token {

@@ -253,7 +253,7 @@ enum status own_restore(struct own *own, uint64_t number, const struct item *ite
     return status;
 }
 
-void own_each(const struct own *own, own_visit *visit, void *context) {
+void own_each(const struct own *own, own_item_visit *visit, void *context) {
     struct replica_mark counter = {0};
     for (uint32_t i = 0; i < own->filled.items; i++) {
         const struct own_item *item = &own->items[i];

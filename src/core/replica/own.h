@@ -76,8 +76,8 @@ typedef void own_moved(void *context, const struct hashed_item *item, struct rep
                        struct replica_place to, enum status verdict);
 uint64_t own_sift(struct own *own, own_judge *judge, own_moved *moved, void *context);
 /* Visits the queue in order; `batch` and `index` as in own_append. */
-typedef void own_visit(void *context, uint32_t batch, uint32_t index, struct slice bytes);
-void own_each(const struct own *own, own_visit *visit, void *context);
+typedef void own_item_visit(void *context, uint32_t batch, uint32_t index, struct slice bytes);
+void own_each(const struct own *own, own_item_visit *visit, void *context);
 
 /* Whether an equivalent item of ours is in flight. */
 bool own_knows(const struct own *own, const struct item *item, struct slice bytes);

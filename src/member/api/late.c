@@ -34,6 +34,7 @@ enum status late_explain(const struct machine *machine, const struct question_id
         return refusal_say(ret_refusal, why, "too late: the question is already closed, %s%s",
                            why_closed(machine, &belief),
                            is_retract && belief.status == QUESTION_DECIDED ? "; the verdict can't change" : "");
+    if (why == STATUS_QUESTION_CLOSED) return refusal_say(ret_refusal, why, "too late: %s", status_text(why));
     /* If nobody has contributed, no observation was ever sealed. */
     if (why == STATUS_SEALED && is_known && belief.contributors == 0)
         return refusal_say(ret_refusal, why,

@@ -29,7 +29,7 @@ enum status room_explain(const struct machine *machine, uint32_t member, struct 
     if (!room.is_tight) return refusal_of(ret_refusal, STATUS_STATE_FULL, NULL);
     return refusal_say(
         ret_refusal, STATUS_STATE_FULL,
-        "%s, and this member holds %" PRIu64 " KiB with a share of %" PRIu64
-        " KiB: retract reports, close questions, or propose a larger budget. Ballots can't be retracted, and stay until their case or its jury ends",
-        status_text(STATUS_STATE_FULL), room.held >> 10, room.share >> 10);
+        "the state is full; this member holds %" PRIu64 " KiB, and its share is %" PRIu64
+        ": propose a larger budget, retract from lists, or close questions that it owns. Questions without an owner that few answer lapse after ten deadlines, and ballots go with their case",
+        room.held >> 10, room.share >> 10);
 }

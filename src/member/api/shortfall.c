@@ -4,7 +4,10 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "api/late.h"
 #include "api/render.h"
+#include "base/rules.h"
+#include "machine/questions/opposition.h"
 
 /* Odds beyond e^700 don't fit a double. */
 enum { SHORTFALL_NATS_MAX = 700 };
@@ -80,7 +83,63 @@ static int64_t shortfall_lead_of_reports(const struct record_belief *belief, con
     return (int64_t)least;
 }
 
-/* Its lead takes in all else that a verdict needs. */
+/* Lost weight. */
+
+/* Whether an open question would have its lead if every report counted in full. */
+static bool shortfall_leads_at_full_weights(const struct question *question, const struct machine *machine) {
+    const struct question_parameters *parameters = question_parameters(question);
+    uint32_t full[MEMBERS_MAX];
+    struct question_result result;
+    for (uint32_t m = 0; m < MEMBERS_MAX; m++) full[m] = roster_has(machine_roster(machine), m) ? STANDING_ONE : 0;
+    const struct question_context context = {.members = machine_roster(machine)->members,
+                                             .heads = machine_heads(machine),
+                                             .quorum = late_quorum(machine),
+                                             .weights = full,
+                                             .own_weights = full};
+    question_evaluate(question, &context, &result);
+    return result.lead >= (int128)parameters->decide_at * result.hypotheses;
+}
+
+/* Those who have reported, and have less than their full weight. Of a question that has ended there is only the record, in which a
+ * total without weight is 0. */
+static struct member_set shortfall_discounted(const struct machine_question *question, const struct machine *machine,
+                                              const struct record_belief *belief, const struct promise *promise) {
+    const bool is_private =
+        question->asker < MEMBERS_MAX && !record_is_ownerless(belief) && belief->about.subject.bytes == 0;
+    const bool has_own_weights = question->evidence != NULL ? question_parameters(question->evidence)->has_own_weights
+                                                            : machine_roster(machine)->rules >= RULES_DISSENT;
+    uint32_t weights[MEMBERS_MAX];
+    struct member_set discounted = {{0}};
+    if (has_own_weights) machine_question_weights(machine, is_private ? question->asker : DISSENT_NO_OWNER, weights);
+    for (uint32_t m = 0; m < promise->places; m++) {
+        if (!roster_has(machine_roster(machine), m)) continue;
+        const uint32_t weight = has_own_weights ? weights[m] : machine_weight(machine, m);
+        const bool has_reported =
+            question->evidence != NULL ? question_told_by(question->evidence, m) != NULL : promise->totals[m] == 0;
+        if (has_reported && weight < STANDING_ONE) (void)member_set_add(&discounted, m);
+    }
+    return discounted;
+}
+
+/* False: no lost weight holds it up. */
+static bool shortfall_put_weight(struct text *text, const struct machine_question *question,
+                                 const struct machine *machine, const struct record_belief *belief,
+                                 const struct promise *promise) {
+    const struct member_set discounted = shortfall_discounted(question, machine, belief, promise);
+    const uint32_t count = member_set_count(&discounted);
+    if (count == 0 || (question->evidence != NULL && !shortfall_leads_at_full_weights(question->evidence, machine)))
+        return false;
+    shortfall_open(text, "weight", 0, count);
+    render_put_names(text, machine_roster(machine), &discounted);
+    text_format(text, " %s lost weight, %s (see: credimus members)\"", count == 1 ? "has" : "have",
+                question->evidence != NULL ? "and at full weights these reports would lead by enough"
+                                           : "so not every report counted");
+    render_set(text, "members", machine_roster(machine), &discounted);
+    text_put_text(text, "}");
+    return true;
+}
+
+/* Its lead takes in all else that a verdict needs. Leaves the entry open after its last field. */
 static void shortfall_put_trimmed(struct text *text, int64_t lead, int64_t decide_at, bool is_enough_if_independent) {
     if (lead > 0) {
         shortfall_open_lead(text, shortfall_odds(lead), shortfall_odds(decide_at));
@@ -92,7 +151,7 @@ static void shortfall_put_trimmed(struct text *text, int64_t lead, int64_t decid
         text_put_text(
             text,
             ". Asked with --independent, it would lead by enough; choose that only if no two members share evidence");
-    text_format(text, "\", \"enough_if_independent\": %s}", is_enough_if_independent ? "true" : "false");
+    text_format(text, "\", \"enough_if_independent\": %s", is_enough_if_independent ? "true" : "false");
 }
 
 /* Without the lead, margin and support are 0 by definition, so they are not named as well. */
@@ -105,9 +164,14 @@ static void shortfall_put_all(struct text *text, const struct machine_question *
     if (belief->contributors == 0) return;
     struct promise promise;
     if (record_promise(belief, &promise)) {
-        if (promise.lead < parameters->decide_at)
-            shortfall_put_trimmed(text, promise.lead, parameters->decide_at,
-                                  machine_leads_if_independent(machine, &belief->question));
+        if (promise.lead >= parameters->decide_at) return;
+        /* Another rule would only hide that cause. */
+        const bool lacks_weight = shortfall_put_weight(text, question, machine, belief, &promise);
+        shortfall_put_trimmed(text, promise.lead, parameters->decide_at,
+                              !lacks_weight && machine_leads_if_independent(machine, &belief->question));
+        if (belief->contributors >= question->contributors_wanted)
+            shortfall_put_missing(text, question->evidence, machine);
+        text_put_text(text, "}");
     } else if (lead < parameters->decide_at) {
         shortfall_open_lead(text, shortfall_odds(lead), shortfall_odds(parameters->decide_at));
         text_put_text(text, "\"}");
@@ -123,8 +187,11 @@ static void shortfall_put_all(struct text *text, const struct machine_question *
 
 void shortfall_put(struct text *text, const struct machine_question *question, const struct machine *machine,
                    const struct record_belief *belief) {
+    struct promise promise;
     text_put_text(text, ", \"lacks\": [");
     if (belief->status == QUESTION_OPEN && question->evidence != NULL)
         shortfall_put_all(text, question, machine, belief);
+    else if (belief->status == QUESTION_UNDECIDED && record_promise(belief, &promise))
+        (void)shortfall_put_weight(text, question, machine, belief, &promise);
     text_put_text(text, "]");
 }

@@ -182,6 +182,8 @@ void proposals_handle_handover(struct request *request) {
         (void)refusal_say(&refusal, STATUS_NOT_FOUND,
                           "epoch %" PRIu64 " ended, and too few of its members have signed its last height so far",
                           request->epoch);
+        answer_refusal_with(request, &refusal, "why", "unsigned");
+        return;
     } else {
         text_put(&text, bytes.data, bytes.bytes);
         answer_text(request, MHD_HTTP_OK, "application/cbor", &text);

@@ -178,14 +178,10 @@ bool questions_may_come(struct http *http) {
 static void questions_answer_lost(struct request *request) {
     const bool may_come = questions_may_come(request->http);
     struct refusal refusal;
-    struct text text = {0};
     (void)refusal_say(&refusal, STATUS_UNKNOWN_QUESTION,
                       "this case was sealed, but this member %s its verdict; ask another member",
                       may_come ? "has not yet fetched" : "has dropped");
-    refusal_open(&text, &refusal, request->instance);
-    render_word(&text, "verdict", may_come ? "fetching" : "dropped");
-    text_put_text(&text, "}\n");
-    answer_problem(request, &refusal, &text);
+    answer_refusal_with(request, &refusal, "verdict", may_come ? "fetching" : "dropped");
 }
 
 bool questions_find(struct request *request, struct index_question *ret_question) {

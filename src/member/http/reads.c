@@ -10,6 +10,7 @@
 #include "http/passes.h"
 #include "http/questions/joining.h"
 #include "http/server/resource.h"
+#include "machine/juries/jury_reads.h"
 
 /* A member that forgot what it signed is ready only once it takes part again, so that members can be replaced one by
  * one. Under rules 1 that may never happen. */
@@ -208,8 +209,18 @@ static void answer_not_final(struct request *request, const struct record_belief
     answer_problem(request, &refusal, &text);
 }
 
+/* Whether it is open, or may yet begin. */
+static bool reads_awaits_verdict(const struct request *request) {
+    struct index_question question;
+    if (index_look(http_index(request->http), &request->id, &question))
+        return question.belief.status == QUESTION_OPEN;
+    return !machine_is_sealed_case(http_machine(request->http), &request->id);
+}
+
 void reads_handle_question(struct request *request) {
     struct index_question question;
+    if (request->patience_ms > 0 && reads_awaits_verdict(request) && waiting_add(request, request->patience_ms))
+        return;
     if (request->read == READ_LOCAL && reads_answer_local(request)) return;
     /* Most reads end here. */
     const struct cached *cached = cache_find(request->http, &request->id);

@@ -78,6 +78,6 @@ bool snapshots_answer_pruned(struct request *request) {
                       "this member's history begins at height %" PRIu64 ", and the entry was pruned or precedes it. "
                       "Ask a member without \"retain\"",
                       kept.from);
-    answer_refusal(request, &refusal);
+    answer_refusal_with(request, &refusal, "why", "pruned");
     return true;
 }

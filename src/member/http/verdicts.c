@@ -15,8 +15,6 @@
 
 /* Leaves in one portion, a millisecond or two, and in one answer. */
 enum { VERDICTS_PORTION = 256, VERDICTS_LEAVES_MAX = 32 * VERDICTS_PORTION };
-/* Less than the 30 s after which many clients give up. */
-enum { VERDICTS_WAIT_MS = 20000 };
 
 /* Arguments. */
 
@@ -140,7 +138,8 @@ void verdicts_handle(struct request *request) {
     struct http *http = request->http;
     if (!request->is_waiting && !verdicts_begin(request)) return;
     bool has_news = run->at.major < verdicts_end(http);
-    if (!has_news && !request->is_long_read && run->may_wait && waiting_add(request, VERDICTS_WAIT_MS)) return;
+    const uint64_t wait_ms = !run->may_wait ? 0 : request->has_patience ? request->patience_ms : PATIENCE_MS_MAX;
+    if (!has_news && !request->is_long_read && wait_ms > 0 && waiting_add(request, wait_ms)) return;
     if (has_news && !portions_run(request, verdicts_portion)) return;
     if (run->failure != STATUS_OK && run->leaves == 0) {
         verdicts_refuse(request);

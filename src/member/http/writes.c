@@ -16,6 +16,7 @@
 #include "http/write_answers.h"
 #include "machine/juries/jury_reads.h"
 #include "publish/terms.h"
+#include "replica/own.h"
 #include "subject/subject.h"
 #include "wire/juries/round.h"
 
@@ -64,10 +65,8 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
     if (status == STATUS_BUSY)
         return refusal_say(
             ret_refusal, status,
-            "%" PRIu32
-            " items are already queued at this member (the limits are %u items, %u MiB, and %u MiB of contents); "
-            "try again later",
-            self.waiting, OWN_ITEMS_MAX, OWN_BYTES_MAX >> 20, OWN_CONTENT_BYTES_MAX >> 20);
+            "this member's queue has no room for it now (the limits are %u items, %u MiB, and %u MiB of contents); try again later",
+            OWN_ITEMS_MAX, OWN_BYTES_MAX >> 20, OWN_CONTENT_BYTES_MAX >> 20);
     if (status == STATUS_STATE_FULL) return writes_explain_room(request, ret_refusal);
     for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
         if (sentences[i].kind == kind && sentences[i].status == status)
@@ -441,8 +440,14 @@ static enum status submit_report(struct request *request, struct replica_time no
     struct record_belief sealed;
     if (status == STATUS_UNKNOWN_QUESTION && joining_find_case(request, id, &sealed))
         return record_belief_is_tracked(&sealed) ? STATUS_BAD_TYPE : STATUS_WANTS_VOTE;
-    bool is_late = status == STATUS_UNKNOWN_QUESTION && request->may_be_partial && joining_has_ended(request, id);
-    return is_late ? STATUS_QUESTION_CLOSED : status;
+    return status;
+}
+
+/* The state forgets a question some time after its end, and the index does not. */
+static bool writes_is_on_ended(const struct request *request, const struct item *item) {
+    if (item->kind == ITEM_TELL) return joining_has_ended(request, &item->tell.question);
+    if (item->kind == ITEM_RETRACT) return joining_has_ended(request, &item->retract.question);
+    return item->kind == ITEM_CLOSE && joining_has_ended(request, &item->close.question);
 }
 
 static enum status submit_draft(struct request *request, struct replica_time now, struct draft *draft,
@@ -464,6 +469,8 @@ static enum status submit_draft(struct request *request, struct replica_time now
     bool is_report = draft->item.kind == ITEM_TELL && item_subject_of(&draft->item) == NULL;
     enum status status =
         is_ask ? submit_listed_ask(request, draft) : (is_report ? submit_report : submit_item)(request, now, draft);
+    if (status == STATUS_UNKNOWN_QUESTION && writes_is_on_ended(request, &draft->item))
+        status = STATUS_QUESTION_CLOSED;
     if (!is_ask && may_be_repeated(status)) return judge_repeated(request, draft, status, ret_refusal);
     if (status == STATUS_OK && draft->item.kind == ITEM_TELL && !is_report)
         (void)objections_defer(request, &draft->item);
@@ -495,8 +502,23 @@ static enum status submit_verbatim(struct request *request, struct replica_time 
     return status == STATUS_OK ? STATUS_OK : refuse_draft(request, draft, status, ret_refusal);
 }
 
+/* A request that is taken whole or not at all must fit into an empty queue. `before` is the queue without it. */
+static enum status writes_check_size(const struct request *request, struct replica_mark before,
+                                     const struct draft *next, struct refusal *ret_refusal) {
+    const struct replica_mark now = replica_mark(http_replica(request->http));
+    const bool can_fit = now.items - before.items < OWN_ITEMS_MAX - OWN_SAID_ITEMS &&
+                         now.bytes - before.bytes + ITEM_BYTES_MAX <= OWN_BYTES_MAX - OWN_SAID_BYTES &&
+                         now.content_bytes - before.content_bytes + next->content.bytes <= OWN_CONTENT_BYTES_MAX;
+    if (can_fit || (request->may_be_partial && !request->is_dry)) return STATUS_OK;
+    return refusal_say(
+        ret_refusal, STATUS_TOO_LARGE,
+        "one request has at most %u items, %u MiB of them, and %u MiB of contents; split it, or let it be taken in parts (atomic=false, or import --no-atomic)",
+        OWN_ITEMS_MAX - OWN_SAID_ITEMS, OWN_BYTES_MAX >> 20, OWN_CONTENT_BYTES_MAX >> 20);
+}
+
 /* Until the end of the list (STATUS_NOT_FOUND) or the first item that is refused. */
-static enum status submit_all(struct request *request, struct form_list *list, struct refusal *ret_refusal) {
+static enum status submit_all(struct request *request, struct form_list *list, struct replica_mark before,
+                              struct refusal *ret_refusal) {
     struct replica_time now = http_now(request->http);
     const struct draft blank = new_draft(request, request->http->content);
     bool is_verbatim = list->take == NULL && list->kind == BINARY_ANY_KIND;
@@ -505,7 +527,9 @@ static enum status submit_all(struct request *request, struct form_list *list, s
     for (;;) {
         struct draft *draft = NULL;
         TRY(read_ahead_next(&ahead, list, &draft, ret_refusal));
-        TRY((is_verbatim ? submit_verbatim : submit_draft)(request, now, draft, ret_refusal));
+        const enum status status = (is_verbatim ? submit_verbatim : submit_draft)(request, now, draft, ret_refusal);
+        if (status == STATUS_BUSY) TRY(writes_check_size(request, before, draft, ret_refusal));
+        TRY(status);
     }
 }
 
@@ -543,7 +567,7 @@ static void submit_list(struct request *request, struct form_list list) {
     if (!s->is_ask) late_asks_submit(request->http);
     struct replica_mark mark = replica_mark(http_replica(request->http));
     submitting_begin(request->http);
-    enum status ended = submit_all(request, &list, &s->refusal);
+    enum status ended = submit_all(request, &list, mark, &s->refusal);
     if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0 && s->duplicates + s->late == 0)) {
         if (ended == STATUS_NOT_FOUND)
             (void)refusal_say(&s->refusal, STATUS_BAD_FORMAT, "the body contains no %s",

@@ -74,8 +74,7 @@ enum status deliver_post(struct delivery *delivery, const char *path, struct sli
         if (delivery->is_jury && reply_whole(ret_reply->json, "refused") > 0 &&
             deliver_is_overtaken(delivery, ret_reply->json))
             ret_reply->status = 200;
-        bool is_full = (ret_reply->status == 503 || ret_reply->status == 429) &&
-                       strcmp(reply_error(ret_reply), status_name(STATUS_BUSY)) == 0;
+        bool is_full = strcmp(reply_error(ret_reply), status_name(STATUS_BUSY)) == 0;
         if (!is_full || pauses == PAUSES_MAX) return STATUS_OK;
         reply_free(ret_reply);
         client_waits_for(delivery->importer->client, "room in the member's queue", since_ms);

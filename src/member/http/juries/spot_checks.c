@@ -121,13 +121,9 @@ static enum status spot_checks_read(const struct request *request, uint64_t numb
 static void spot_checks_answer_lacked(struct request *request) {
     const bool may_come = questions_may_come(request->http);
     struct refusal refusal;
-    struct text text = {0};
     (void)refusal_say(&refusal, STATUS_NOT_FOUND,
                       "this member's log lacks that spot check; ask a member that retains more");
-    refusal_open(&text, &refusal, request->instance);
-    render_word(&text, "spot_check", may_come ? "fetching" : "dropped");
-    text_put_text(&text, "}\n");
-    answer_problem(request, &refusal, &text);
+    answer_refusal_with(request, &refusal, "spot_check", may_come ? "fetching" : "dropped");
 }
 
 static bool spot_checks_find(struct request *request, struct found_check *found) {

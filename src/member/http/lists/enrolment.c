@@ -85,7 +85,10 @@ static bool enrolment_would_cut_off(struct request *request, const struct api_to
     else if ((body->names_machine || !is_same) &&
              host_records_is_elsewhere(request, earlier, body->machine, body->addresses,
                                        body->wish.count - body->wish.sessions))
-        answer_sentence(request, STATUS_CONFLICT, ENROLMENT_ALIVE);
+        answer_refusal_with(
+            request,
+            &(struct refusal){.status = STATUS_CONFLICT, .detail = "a host of this name is alive on another machine"},
+            "why", "alive");
     return request->is_answered;
 }
 

@@ -157,7 +157,10 @@ static void report_proofs_answer_absent(struct request *request, enum status oth
                           request->report.asked.member);
     else
         (void)refusal_of(&refusal, otherwise, NULL);
-    answer_refusal(request, &refusal);
+    if (kept.from > 1)
+        answer_refusal_with(request, &refusal, "why", "pruned");
+    else
+        answer_refusal(request, &refusal);
 }
 
 /* False: the request waits, or is answered. */

@@ -48,6 +48,14 @@ void answer_refusal(struct request *request, const struct refusal *refusal) {
     answer_problem(request, refusal, &text);
 }
 
+void answer_refusal_with(struct request *request, const struct refusal *refusal, const char *field,
+                         const char *word) {
+    struct text text = {0};
+    refusal_open(&text, refusal, request->instance);
+    text_format(&text, ", \"%s\": \"%s\"}\n", field, word);
+    answer_problem(request, refusal, &text);
+}
+
 void answer_status(struct request *request, enum status status, const char *what) {
     struct refusal refusal;
     (void)refusal_of(&refusal, status, what);

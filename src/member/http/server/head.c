@@ -3,10 +3,35 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "base/num.h"
 #include "http/server/resource.h"
 
 const char *head_value(const struct request *request, const char *name) {
     return MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
+}
+
+/* Its size. */
+
+/* Half of a connection's memory. libmicrohttpd itself refuses a head that does not fit into that memory. */
+enum { HEAD_BYTES_MAX = 16 * 1024 };
+
+static enum MHD_Result head_count_header(void *context, enum MHD_ValueKind kind, const char *name,
+                                         const char *value) {
+    (void)kind;
+    *(size_t *)context += strlen(name) + strlen(value);
+    return MHD_YES;
+}
+
+static enum status head_check_size(const struct request *request, struct refusal *ret_refusal) {
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(request->connection, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
+    size_t headers_bytes = 0;
+    if (info == NULL || info->header_size <= HEAD_BYTES_MAX) return STATUS_OK;
+    (void)MHD_get_connection_values(request->connection, MHD_HEADER_KIND, head_count_header, &headers_bytes);
+    (void)refusal_say(ret_refusal, STATUS_TOO_LARGE, "a URL and its headers have at most %d bytes", HEAD_BYTES_MAX);
+    ret_refusal->code =
+        headers_bytes > info->header_size / 2 ? MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE : MHD_HTTP_URI_TOO_LONG;
+    return STATUS_TOO_LARGE;
 }
 
 /* The body that is announced. */
@@ -104,6 +129,17 @@ static enum status head_read_query(struct request *request, struct refusal *ret_
     return query.status;
 }
 
+/* It is no argument, because a member refuses an argument that it does not know, and a client must work with those of 0.9.0. */
+static enum status head_read_patience(struct request *request, struct refusal *ret_refusal) {
+    const char *text = head_value(request, "Credimus-Wait");
+    if (text == NULL) return STATUS_OK;
+    if (form_read_number(slice_of_text(text), INT64_MAX, &request->patience_ms) != STATUS_OK)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "Credimus-Wait: expected a whole number of milliseconds");
+    request->has_patience = true;
+    request->patience_ms = num_min_u64(request->patience_ms, PATIENCE_MS_MAX);
+    return STATUS_OK;
+}
+
 /* The route. */
 
 static enum status head_refuse_method(struct request *request, const char *path, struct refusal *ret_refusal) {
@@ -132,6 +168,7 @@ static enum status head_route(struct request *request, const char *method, const
     request->is_lines = head_is_json_lines(type);
     request->is_binary = head_is_type(type, "application/cbor-seq");
     TRY(head_read_query(request, ret_refusal));
+    TRY(head_read_patience(request, ret_refusal));
     bool is_by_topic =
         match.route->role == ROLE_LIST || match.route->role == ROLE_OWN || match.route->role == ROLE_REPORT;
     return is_by_topic ? access_check_again(request, ret_refusal) : STATUS_OK;
@@ -144,6 +181,7 @@ void head_read(struct request *request, const char *method, const char *path, co
     refusal_put_instance(path, request->instance);
     request->is_taxii = taxii_owns(path);
     enum status status = head_check_framing(request, version, &refusal);
+    if (status == STATUS_OK) status = head_check_size(request, &refusal);
     if (status == STATUS_OK && taxii_refuse_version_1(request)) return;
     if (status == STATUS_OK) status = head_route(request, method, path, &refusal);
     if (status != STATUS_OK) answer_refusal(request, &refusal);

@@ -33,6 +33,9 @@
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };
 enum read { READ_LOCAL, READ_COMMITTED, READ_FINAL };
 
+/* The longest that a read is held until there is news: less than the 30 s after which many clients give up. */
+enum { PATIENCE_MS_MAX = 20000 };
+
 /* Refused items listed in an answer; the rest are only counted. */
 enum { REFUSALS_NAMED = 16 };
 
@@ -179,8 +182,10 @@ struct request {
     struct taxii_wanted taxii;
     enum ack ack;
     enum read read;
-    bool may_be_partial; /* items before a refused one are kept */
-    bool is_dry;         /* check as usual, but keep nothing */
+    bool has_patience;    /* it has the header Credimus-Wait, */
+    uint64_t patience_ms; /* and so long it may be held until there is news */
+    bool may_be_partial;  /* items before a refused one are kept */
+    bool is_dry;          /* check as usual, but keep nothing */
     bool is_lines;
     bool is_binary;          /* the body is a CBOR sequence */
     const char *observation; /* NULL: any */
@@ -254,6 +259,8 @@ struct ready *ready_of_text(struct text *text, const char *type, const char *tag
 struct MHD_Response *answer_describe(struct MHD_Response *response, const char *type, const char *tag);
 void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]);
 void answer_refusal(struct request *request, const struct refusal *refusal);
+/* With a further field, by which programs tell it from others of its status. */
+void answer_refusal_with(struct request *request, const struct refusal *refusal, const char *field, const char *word);
 void answer_status(struct request *request, enum status status, const char *what);
 /* A refusal with a custom message. */
 void answer_sentence(struct request *request, enum status status, const char *sentence);
