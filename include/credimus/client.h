@@ -1,7 +1,8 @@
 /* libcredimus-client: a program takes part in a group, through a running member. It asks questions, reports, votes and answers, and gets
  * verdicts and proofs that have been verified against the group's keys. Build with `pkg-config --cflags --libs credimus-client`.
  *
- * - A client is for one thread at a time, except for credimus_client_cancel. Clients share nothing.
+ * - A client is for one thread at a time, except for credimus_client_cancel. Clients share nothing. The child of a fork
+ *   gets a connection of its own.
  * - The library prints nothing, installs no signal handler, raises no SIGPIPE, and does not end the process.
  * - Each call ends within its time. Until then it tries again by itself while the member is busy.
  * - Repeating a write is safe: what the member has already counts once.

@@ -4,13 +4,16 @@
  *
  * Each socket gets a thread with a client of its own. A line "VERB\tKEY=VALUE\t..." makes one call, and is answered with the code,
  * name, item, sentence and result. After each, the signals must be as they were. */
+#include <dlfcn.h>
 #include <inttypes.h>
+#include <netdb.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
@@ -69,6 +72,17 @@ int __wrap_curl_multi_perform(void *multi, int *running) {
         (void)close(ends[1]);
     }
     return __real_curl_multi_perform(multi, running);
+}
+
+/* The name slow.test is this machine, after longer than a client allows for connecting. */
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
+__attribute__((visibility("default"))) int getaddrinfo(const char *name, const char *service,
+                                                       const struct addrinfo *hints, struct addrinfo **ret_found) {
+    int (*next)(const char *, const char *, const struct addrinfo *, struct addrinfo **);
+    const bool is_slow = name != NULL && strcmp(name, "slow.test") == 0;
+    *(void **)&next = dlsym(RTLD_NEXT, "getaddrinfo");
+    if (is_slow) (void)usleep(3300000);
+    return next(is_slow ? "127.0.0.1" : name, service, hints, ret_found);
 }
 
 /* Arguments. */
@@ -258,22 +272,39 @@ static int driver_call(struct driver *driver) {
     abort();
 }
 
+/* With "fork=1", a child makes the call and answers. It then cancels and closes its client, of which the parent must feel nothing. */
+static void driver_answer(struct driver *driver) {
+    const bool forks = driver_number(driver, "fork") != 0;
+    const pid_t child = forks ? fork() : 0;
+    const char *name;
+    size_t item;
+    int status;
+    if (child != 0) {
+        driver_expect(child > 0 && waitpid(child, &status, 0) == child && status == 0, "the child has failed");
+        return;
+    }
+    if (driver_number(driver, "cancel_first") != 0) credimus_client_cancel(driver->client);
+    const int code = driver_call(driver);
+    const char *sentence = credimus_client_error(driver->client, &name, &item);
+    driver_check_signals();
+    (void)dprintf(driver->socket, "%d\t%s\t%zd\t%s\t%s\n", code, name, (ssize_t)item, sentence, driver->result);
+    if (!forks) return;
+    credimus_client_cancel(driver->client);
+    credimus_client_close(driver->client);
+    _exit(0);
+}
+
 static void *driver_serve(void *context) {
     struct driver *driver = context;
     FILE *orders = fdopen(driver->socket, "r");
     char line[8192];
     driver_expect(orders != NULL, "no socket");
     while (fgets(line, sizeof line, orders) != NULL) {
-        const char *name;
-        size_t item;
         line[strcspn(line, "\n")] = '\0';
         driver->words_count = 0;
         for (char *rest = line; rest != NULL && driver->words_count < DRIVER_WORDS_MAX;)
             driver->words[driver->words_count++] = strsep(&rest, "\t");
-        const int code = driver_call(driver);
-        const char *sentence = credimus_client_error(driver->client, &name, &item);
-        driver_check_signals();
-        (void)dprintf(driver->socket, "%d\t%s\t%zd\t%s\t%s\n", code, name, (ssize_t)item, sentence, driver->result);
+        driver_answer(driver);
     }
     (void)fclose(orders);
     return NULL;

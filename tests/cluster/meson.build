@@ -247,7 +247,7 @@ foreach part : ['extract', 'full']
   test('cluster streams ' + part, python, args: [files('test_streams.py'), topic_driver, part], env: memory_environment, suite: 'cluster',
     depends: credimus)
 endforeach
-foreach part : ['calls', 'troubles', 'liars', 'kill', 'threads', 'past']
+foreach part : ['calls', 'troubles', 'liars', 'kill', 'threads', 'past', 'lasting']
   test('cluster client ' + part, python, args: [files('test_client.py'), client_driver, part], env: cluster_environment,
     suite: ['cluster'] + (part == 'calls' ? ['main'] : []), depends: credimus)
 endforeach

@@ -9,6 +9,7 @@ import http.server
 import itertools
 import json
 import os
+import re
 import signal
 import sys
 import threading
@@ -301,6 +302,7 @@ def check_false_answers(client: Driven, say: Callable[..., None]) -> None:
     three = {"id": NO_QUESTION, "name": "n", "count": 3, "loglik": 1}
     taken = {"accepted": 3, "duplicates": 0, "ack": "committed", "first_seq": 4, "first_index": 9, "seq": 5, "index": 0}
     say(spelled(503, error="BUSY"), (502, b"proxy"), spelled(429, error="TOO_OFTEN"), None,
+        spelled(413, error="BUSY"),
         spelled(202, **taken | {"ack": "local"}), spelled(**taken))  # fmt: skip
     client.must("tell", **three)
     for place, item in ({"seq": 4, "index": 10}, 1), ({"seq": 5, "index": 0}, 2), ({"seq": 4, "index": 99}, -1):
@@ -317,6 +319,9 @@ def check_false_answers(client: Driven, say: Callable[..., None]) -> None:
     client.fails(UNTRUSTED, "", "ask", **PUMP)
     say(spelled(409, error="\x1b[2J" + "A" * 99, detail="a\nb\x1b[2J" * 9999, line=1, index=-7))
     assert client.fails(REFUSED, "REFUSED: a?b?[2J", "tell", **three).item == -1
+    for code, fields in (PRUNED, {"why": "pruned"}), (REFUSED, {"detail": "this member's history begins at height 9"}):
+        say(spelled(404, error="NOT_FOUND", **fields))
+        client.fails(code, "NOT_FOUND", "get", path="/v1/snapshot")
     say((200, b"a\0b"))
     client.fails(ARGUMENT, "not text", "get", path="/v1/snapshot")
 
@@ -527,4 +532,94 @@ def past() -> None:
     check_pruned()
 
 
-{part.__name__: part for part in (calls, troubles, liars, kill, threads, past)}[sys.argv[2]]()
+def answered(member: Member) -> int:
+    return sum(int(count) for count in re.findall(r'(?m)^credimus_http_\w+\{[^}]*xx"\} (\d+)', member.metrics()))
+
+
+def check_being_told(cluster: Cluster, client: Driven) -> None:
+    """A client that polled would make a dozen requests in that time."""
+    last = cluster.members[3]
+    asked = client.open(directory=last.directory).must("ask", title="Told", hypotheses="a,b")
+    before = answered(last)
+    client.begin("wait", id=asked, ms=PATIENT_MS)
+    time.sleep(0.5)
+    assert 0 < answered(last) - before <= 2
+    cluster.settle()
+    for member in cluster.members[:3]:
+        member.tell_lines([{"question": asked, "observation": "n", "llr": 9}])
+    assert client.end().result == "a"
+
+    short = client.must("ask", title="Short", hypotheses="a,b")
+    cluster.settle()
+    for member in cluster.members[:3]:
+        member.tell_lines([{"question": short, "observation": "n", "llr": 1}], ack="final")
+    cluster.settle()
+    client.fails(TIMEOUT, "; reports are missing from m3", "wait", id=short, ms=1500)
+    with contextlib.suppress(Refused):
+        last.request("GET", f"/v1/questions/{short}", headers={"Credimus-Wait": "-1"})
+        raise AssertionError("a wait below 0 is taken")
+
+
+def check_ended_jury(cluster: Cluster, client: Driven) -> None:
+    def propose(**terms: object) -> None:
+        for member in cluster.members[:3]:
+            member.post("/v1/topics/cats/proposals?ack=final", terms)
+        cluster.settle()
+
+    propose(kind="jury", hypotheses=["cat", "dog"], one_in=20)
+    for member in cluster.members:
+        member.tell_lines([{"topic": "cats", "subject": "a", "vote": "dog", "odds": 90}], ack="final")
+    case = cluster.members[3].get("/v1/topics/cats/question?subject=a")["question"]
+    assert client.call("wait", id=case, ms=PATIENT_MS) == (0, "OK", -1, "", "dog")
+    propose(end=True)
+    ended = client.call("wait", id=case, ms=PATIENT_MS)
+    assert (ended.code, ended.result) == (0, "dog") and "jury has ended" in ended.sentence, ended
+
+
+def check_forks(cluster: Cluster, client: Driven) -> None:
+    """The server has a thread for each connection."""
+    threads: list[str] = []
+
+    def answer(path: str) -> Answer:
+        if path == "/v1/genesis":
+            return 200, Path(cluster.genesis).read_bytes()
+        threads.append(threading.current_thread().name)
+        return spelled()
+
+    with pretending(answer) as server:
+        client.open(url=f"http://127.0.0.1:{server.server_port}", genesis_file=cluster.genesis)
+        for forks in 0, 1, 1, 0:
+            client.must("get", path="/v1/status", fork=forks)
+        assert threads[0] == threads[3] and len(set(threads)) == 3, threads
+        client.fails(CANCELLED, "", "get", path="/v1/status", fork=1, cancel_first=1)
+        client.must("get", path="/v1/status")
+
+
+def check_changed_authorities(cluster: Cluster, client: Driven) -> None:
+    member, file = cluster.members[0], Path(cluster.directory, "trusted.pem")
+    own, other = (Path(it.directory, "tls-ca.crt").read_text() for it in cluster.members[:2])
+    file.write_text(own)
+    client.open(**remote(cluster, member) | {"ca_file": file}).must("get", path="/v1/status")
+    file.write_text(other)
+    small.restart(cluster, member, signal.SIGTERM)
+    client.fails(UNTRUSTED, "certificate", "get", path="/v1/status")
+    file.write_text(own)
+    client.must("get", path="/v1/status")
+
+
+def lasting() -> None:
+    cluster = Cluster(4)
+    for member in cluster.members[:2]:
+        member.use_tls()
+    port = cluster.members[2].config["api"].rpartition(":")[2]
+    with cluster, driven(DRIVER, threads=2) as (client, slow):
+        slow.open(**remote(cluster, cluster.members[2]) | {"url": f"http://slow.test:{port}"}, timeout_ms=20_000)
+        slow.begin("get", path="/healthz")
+        check_being_told(cluster, client)
+        check_ended_jury(cluster, client)
+        assert (reached := slow.end()).code == 0, reached
+        check_forks(cluster, client)
+        check_changed_authorities(cluster, client)
+
+
+{part.__name__: part for part in (calls, troubles, liars, kill, threads, past, lasting)}[sys.argv[2]]()

@@ -43,6 +43,7 @@ def check_names(libraries: Path) -> None:
     assert names("-D", "--defined-only", shared) == declared | {"CREDIMUS_CLIENT_0"}
     assert names("-g", "--defined-only", libraries / "libcredimus-client.a") == declared
     assert "libcredimus-client.so.0]" in run("readelf", "-d", shared)
+    assert "NODELETE" in run("readelf", "-d", shared), "dlclose would take the code of a lookup's thread"
     assert not list(filter(INTRUSIVE.fullmatch, names("-D", "-u", shared)))
     promised = (SOURCE / "packaging/debian/libcredimus-client0.symbols").read_text()
     assert set(re.findall(r"^ (\w+)@", promised, re.M)) == declared | {"CREDIMUS_CLIENT_0"}

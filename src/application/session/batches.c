@@ -196,8 +196,11 @@ static int batches_post(struct credimus_client *client, void *context) {
         (void)snprintf(path, sizeof path, "/v1/evidence?atomic=false&ack=%s", call->ack);
     else
         (void)snprintf(path, sizeof path, "/v1/topics/%s/answers?ack=%s", call->batch.topic, call->ack);
-    const struct requests_message message = {path, call->body, "application/json", CLIENT_REPLY_BYTES_MAX,
-                                             strcmp(call->ack, "local") != 0};
+    const struct requests_message message = {.path = path,
+                                             .body = call->body,
+                                             .content_type = "application/json",
+                                             .reply_bytes_max = CLIENT_REPLY_BYTES_MAX,
+                                             .needs_quorum = strcmp(call->ack, "local") != 0};
     int code = requests_send(client, &message, &reply);
     if (code == 0) code = requests_parse(client, &reply);
     /* If the group has refused every row, the counts come in a problem. */

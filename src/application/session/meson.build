@@ -8,10 +8,12 @@ session_lib = static_library('session', 'batches.c', 'opening.c', 'reads.c', 're
 session_dep = declare_dependency(link_with: session_lib, include_directories: wing_includes,
   dependencies: [client_dep, library_dep, arrays_dep])
 
+# libcurl's thread may still look up a name after a client is closed, so dlclose must not unload them.
+session_stays = '-Wl,-z,nodelete'
 session_map = meson.current_source_dir() / 'credimus-client.map'
 libcredimus_client = shared_library('credimus-client', objects: session_lib.extract_all_objects(recursive: false),
   dependencies: client_dep, link_with: libcredimus,
-  link_args: ['-Wl,--version-script=' + session_map, '-Wl,--exclude-libs,ALL'], link_depends: session_map,
+  link_args: ['-Wl,--version-script=' + session_map, '-Wl,--exclude-libs,ALL', session_stays], link_depends: session_map,
   version: meson.project_version(), soversion: '0', install: true)
 libcredimus_client_static = custom_target('libcredimus-client.a',
   input: [session_lib, client_lib, home_lib, text_lib, wire_lib, quorum_lib, codec_lib, crypto_lib, base_lib],
@@ -25,4 +27,4 @@ import('pkgconfig').generate(
   name: 'credimus-client', filebase: 'credimus-client', version: meson.project_version(),
   description: 'Ask a Credimus group, report evidence, and get verified verdicts',
   libraries: ['-L${libdir}', '-lcredimus-client'], requires: 'credimus >= ' + meson.project_version(),
-  libraries_private: ['-pthread', '-lunistring'], requires_private: ['libcurl', 'jansson'])
+  libraries_private: ['-pthread', '-lunistring', session_stays], requires_private: ['libcurl', 'jansson'])

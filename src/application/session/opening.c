@@ -124,6 +124,7 @@ int credimus_client_open(const struct credimus_client_options *options, struct c
     *client = calloc(1, sizeof **client);
     if (*client == NULL) return CREDIMUS_E_MEMORY;
     (*client)->bounds.cancel_file = -1;
+    (*client)->process = getpid();
     const int code = opening_fill(*client, options);
     if (code == 0) return session_begin(*client);
     requests_hang_up(*client);
@@ -132,15 +133,19 @@ int credimus_client_open(const struct credimus_client_options *options, struct c
 
 void credimus_client_close(struct credimus_client *client) {
     if (client == NULL) return;
+    if (client->connection != NULL && client->process != getpid()) client_disown(client->connection);
     requests_hang_up(client);
     if (client->bounds.cancel_file >= 0) (void)close(client->bounds.cancel_file);
     free(client->trust);
     free(client);
 }
 
+/* In the child of a fork, it is only noted until a call has adopted the client. */
 void credimus_client_cancel(struct credimus_client *client) {
     const int error = errno;
-    if (client != NULL && client->bounds.cancel_file >= 0) (void)eventfd_write(client->bounds.cancel_file, 1);
+    if (client == NULL || client->bounds.cancel_file < 0) return;
+    client->cancelled_in = getpid();
+    if (client->process == getpid()) (void)eventfd_write(client->bounds.cancel_file, 1);
     errno = error;
 }
 

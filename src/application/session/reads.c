@@ -70,6 +70,8 @@ struct session_wait {
     struct credimus_inquiry inquiry;
     struct reply certificate;
     struct reply jury_table; /* for a calibrated jury's case */
+    bool has_jury_ended;
+    bool may_wait;
 };
 
 static int session_judge(struct credimus_client *client, struct slice file, const struct credimus_inquiry *inquiry,
@@ -95,11 +97,20 @@ static int session_take_inquiry(struct credimus_client *client, const uint8_t *i
 
 /* `question` is the member's JSON, or NULL. What it lacks first is only the member's word. */
 static int session_is_open(struct credimus_client *client, const json_t *question) {
-    const char *lack = reply_text(json_array_get(json_object_get(question, "lacks"), 0), "detail", "");
-    (void)session_say(client, CREDIMUS_E_TIMEOUT, "the question is still open%s%s", lack[0] != '\0' ? ": " : "",
-                      lack);
-    memcpy(client->outcome.name, "OPEN", sizeof "OPEN");
-    return session_hope_for(client, SESSION_PASSING);
+    const json_t *lacks = json_object_get(question, "lacks"), *missing = NULL;
+    char sentence[sizeof client->outcome.detail.text];
+    struct writer writer = writer_of((uint8_t *)sentence, sizeof sentence - 1);
+    writer_put_text(&writer, "the question is still open");
+    if (json_array_size(lacks) > 0) writer_put_text(&writer, ": ");
+    writer_put_text(&writer, reply_text(json_array_get(lacks, 0), "detail", ""));
+    for (size_t i = 0; i < json_array_size(lacks) && missing == NULL; i++)
+        missing = json_object_get(json_array_get(lacks, i), "missing");
+    for (size_t i = 0; i < json_array_size(missing); i++) {
+        writer_put_text(&writer, i == 0 ? "; reports are missing from " : ", ");
+        writer_put_text(&writer, reply_text(json_array_get(missing, i), "name", "?"));
+    }
+    sentence[writer.bytes] = '\0';
+    return session_not_yet(client, sentence);
 }
 
 /* An undecided question fails most demands, which would hide the cause. So one that fails is judged again without them. */
@@ -109,7 +120,9 @@ static int session_judge_verdict(struct credimus_client *client, const struct se
     const struct credimus_belief *belief = &client->findings.claim.belief;
     const struct credimus_reliance reliance = {
         .inquiry = wait->inquiry,
-        .jury_table = (const uint8_t *)(wait->jury_table.text != NULL ? wait->jury_table.text : ""),
+        .jury_table = wait->has_jury_ended
+                          ? NULL
+                          : (const uint8_t *)(wait->jury_table.text != NULL ? wait->jury_table.text : ""),
         .jury_table_size = wait->jury_table.bytes};
     struct credimus_judgement judgement = {0};
     const char *fault = "";
@@ -139,13 +152,23 @@ static void session_put_table_path(const struct credimus_client *client, const j
     (void)snprintf(ret_path, SESSION_TABLE_PATH_BYTES, "/v1/topics/%s/table?limit=1", escaped);
 }
 
-/* The member keeps the JSON ready, while a certificate costs both sides. */
+/* A jury's spot checks end with it. Its case is then judged like a stored certificate. */
+static int session_fetch_table(struct credimus_client *client, const char *path, struct session_wait *wait) {
+    const int code = session_fetch(client, path, &wait->jury_table);
+    wait->has_jury_ended =
+        code == CREDIMUS_E_REFUSED && strcmp(client->outcome.name, status_name(STATUS_UNKNOWN_TOPIC)) == 0;
+    if (!wait->has_jury_ended) return code;
+    reply_free(&wait->jury_table);
+    return session_say(client, 0, "the member says that this jury has ended, so its spot checks are unknown");
+}
+
+/* The member holds the JSON back until there is a verdict. */
 static int session_look(struct credimus_client *client, void *context) {
     struct session_wait *wait = context;
     char path[sizeof "/v1/certificates/" + QUESTION_TEXT_BYTES], table_path[SESSION_TABLE_PATH_BYTES];
     struct reply question;
     (void)snprintf(path, sizeof path, "/v1/questions/%s", wait->id);
-    int code = requests_get_object(client, path, &question);
+    int code = (wait->may_wait ? requests_await_object : requests_get_object)(client, path, &question);
     if (code == 0 && strcmp(reply_text(question.json, "status", ""), "open") == 0)
         code = session_is_open(client, question.json);
     session_put_table_path(client, question.json, table_path);
@@ -153,14 +176,14 @@ static int session_look(struct credimus_client *client, void *context) {
     SESSION_TRY(code);
     (void)snprintf(path, sizeof path, "/v1/certificates/%s", wait->id);
     SESSION_TRY(session_fetch(client, path, &wait->certificate));
-    if (table_path[0] != '\0') SESSION_TRY(session_fetch(client, table_path, &wait->jury_table));
+    if (table_path[0] != '\0') SESSION_TRY(session_fetch_table(client, table_path, wait));
     return session_judge_verdict(client, wait);
 }
 
 int credimus_client_wait(struct credimus_client *client, const uint8_t id[CREDIMUS_QUESTION_SIZE],
                          const struct credimus_inquiry *inquiry, uint32_t wait_ms, struct credimus_findings *findings,
                          uint8_t **certificate, size_t *certificate_size) {
-    struct session_wait wait = {0};
+    struct session_wait wait = {.may_wait = wait_ms > 0};
     uint8_t question[CREDIMUS_QUESTION_SIZE] = {0};
     /* The id may lie in the findings of an earlier call. */
     if (id != NULL) memcpy(question, id, sizeof question);

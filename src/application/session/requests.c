@@ -1,15 +1,19 @@
 #include "session/requests.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <sys/eventfd.h>
 
 #include "base/num.h"
 #include "home/group_file.h"
 
-/* The pauses between tries grow by a quarter, so a verdict is seen soon after it falls, and a long wait costs the member little. */
+/* The pauses between tries grow by a quarter, so a short trouble costs the caller little, and a long one the member. */
 enum { REQUESTS_PAUSE_FIRST_MS = 4, REQUESTS_PAUSE_MAX_MS = 500 };
+/* A member ends a wait up to 50 ms late, so with less time than this it is asked to answer at once. */
+enum { REQUESTS_LISTEN_MIN_MS = 200 };
 /* By so much a healthy member may lag behind another. */
 enum { REQUESTS_MOMENT_MS = 2000 };
 
@@ -74,17 +78,16 @@ static int requests_doubt(struct credimus_client *client, const struct reply *re
                        client_base(client->connection), reply->status);
 }
 
-/* The API has no name of its own for this. */
 static bool requests_is_pruned(const struct reply *reply) {
-    static const char words[] = "this member's history begins at height";
-    return strncmp(reply_detail(reply), words, sizeof words - 1) == 0 ||
+    return strcmp(reply_text(reply->json, "why", ""), "pruned") == 0 ||
            strcmp(reply_text(reply->json, "verdict", ""), "dropped") == 0;
 }
 
 /* A proxy in front of a member that is down or slow answers without a problem of ours. */
 static int requests_explain_refusal(struct credimus_client *client, const struct reply *reply) {
     const bool is_members = json_is_string(json_object_get(reply->json, "error"));
-    const bool is_passing = reply->status == 429 || (reply->status >= 502 && reply->status <= 504);
+    const bool is_passing = reply->status == 429 || (reply->status >= 502 && reply->status <= 504) ||
+                            strcmp(reply_error(reply), status_name(STATUS_BUSY)) == 0;
     if (!is_members && !is_passing) return requests_doubt(client, reply);
     if (!is_members) {
         (void)session_say(client, CREDIMUS_E_TIMEOUT, "the proxy at %s does not get through (HTTP %ld)",
@@ -150,14 +153,37 @@ static int requests_meet(struct credimus_client *client) {
     return code;
 }
 
+/* Half of the time is left for the answer's way. A request that the client gave up would keep its waiting place at the member. */
+static int requests_listen(struct credimus_client *client, const struct requests_message *message,
+                           struct reply *ret_reply) {
+    const uint64_t began_ms = client_now_ms(),
+                   left_ms = client->bounds.until_ms - num_min_u64(began_ms, client->bounds.until_ms);
+    const uint64_t wait_ms = left_ms >= REQUESTS_LISTEN_MIN_MS ? left_ms / 2 : 0;
+    char header[48];
+    (void)snprintf(header, sizeof header, "Credimus-Wait: %" PRIu64, wait_ms);
+    client_set_remark(client->connection, header);
+    const int code = requests_exchange(client, message, ret_reply);
+    client_set_remark(client->connection, NULL);
+    client->has_listened |=
+        wait_ms > 0 && client_now_ms() - began_ms >= num_min_u64(wait_ms / 2, REQUESTS_PAUSE_MAX_MS);
+    return code;
+}
+
 int requests_send(struct credimus_client *client, const struct requests_message *message, struct reply *ret_reply) {
     *ret_reply = (struct reply){0};
     if (!client->has_met) SESSION_TRY(requests_meet(client));
-    return requests_exchange(client, message, ret_reply);
+    return (message->awaits_news ? requests_listen : requests_exchange)(client, message, ret_reply);
 }
 
 int requests_get_object(struct credimus_client *client, const char *path, struct reply *ret_reply) {
     const struct requests_message message = {.path = path, .reply_bytes_max = REQUESTS_ANSWER_BYTES_MAX};
+    SESSION_TRY(requests_send(client, &message, ret_reply));
+    return requests_parse(client, ret_reply);
+}
+
+int requests_await_object(struct credimus_client *client, const char *path, struct reply *ret_reply) {
+    const struct requests_message message = {
+        .path = path, .reply_bytes_max = REQUESTS_ANSWER_BYTES_MAX, .awaits_news = true};
     SESSION_TRY(requests_send(client, &message, ret_reply));
     return requests_parse(client, ret_reply);
 }
@@ -189,6 +215,7 @@ static int requests_try(struct credimus_client *client, uint64_t until_ms, reque
     const uint64_t began_ms = client_now_ms();
     SESSION_TRY(requests_take_cancel(client));
     (void)session_say(client, 0, "%s", "");
+    client->has_listened = false;
     client->bounds.until_ms = num_min_u64(until_ms, began_ms + client->timeout_ms);
     const int code = attempt(client, context);
     const bool was_cut = code == CREDIMUS_E_TIMEOUT && !client->has_met && client_now_ms() >= until_ms;
@@ -203,6 +230,7 @@ static int requests_repeat(struct credimus_client *client, uint32_t most_ms, boo
         const int code = requests_try(client, until_ms, attempt, context);
         if (client->outcome.hope == SESSION_HOPELESS) return code;
         if (!is_patient && !requests_is_worth_more(client, client_now_ms() - began_ms)) return code;
+        if (client->has_listened) pause_ms = REQUESTS_PAUSE_FIRST_MS;
         if (!requests_pause(client, pause_ms, until_ms)) return code;
         pause_ms = num_min_u64(pause_ms + pause_ms / 4, REQUESTS_PAUSE_MAX_MS);
     }

@@ -13,6 +13,7 @@ struct requests_message {
     const char *content_type;
     size_t reply_bytes_max;
     bool needs_quorum; /* the member holds its answer back until it has one */
+    bool awaits_news;  /* it may do so until it has news, for part of the try's time */
 };
 
 /* One try, after checking the server's group. Returns 0 for an answer of 2xx, which is not parsed, and otherwise notes the outcome.
@@ -23,6 +24,9 @@ int requests_send(struct credimus_client *client, const struct requests_message 
 int requests_parse(struct credimus_client *client, struct reply *reply) MUST_USE;
 /* Both of those, for a small answer in JSON. */
 int requests_get_object(struct credimus_client *client, const char *path, struct reply *ret_reply) MUST_USE;
+
+/* The same, but the member may hold it back until it has news. */
+int requests_await_object(struct credimus_client *client, const char *path, struct reply *ret_reply) MUST_USE;
 
 /* Returns 0, or the code of the outcome that it has noted. */
 typedef int requests_attempt(struct credimus_client *client, void *context);

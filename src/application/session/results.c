@@ -31,14 +31,14 @@ static bool results_is_refused(const struct credimus_client *client, enum status
 
 /* The member's log. */
 
-/* Moves the cursor on, and tells whether it has passed a result. `query` ends the path. */
-static int results_read_log(struct credimus_client *client, struct results_call *call, const char *after,
-                            const char *query, bool *ret_has_news) {
+/* Moves the cursor on, and tells whether it has passed a result. Without `waits`, it goes to the present end. */
+static int results_read_log(struct credimus_client *client, struct results_call *call, bool waits,
+                            bool *ret_has_news) {
     char path[RESULTS_PATH_BYTES];
     struct reply reply;
-    (void)snprintf(path, sizeof path, "/v1/verdicts?topic=%s&limit=1&after=%s%s", call->following.topic, after,
-                   query);
-    const int code = requests_get_object(client, path, &reply);
+    (void)snprintf(path, sizeof path, "/v1/verdicts?topic=%s&limit=1&after=%s%s", call->following.topic,
+                   waits ? call->cursor : "now", waits ? "&wait=true" : "");
+    const int code = (waits ? requests_await_object : requests_get_object)(client, path, &reply);
     const char *cursor = reply_text(reply.json, "position", "");
     const size_t bytes = strspn(cursor, "0123456789abcdefABCDEF.-_");
     if (code == 0) (void)snprintf(call->cursor, sizeof call->cursor, "%.*s", (int)bytes, cursor);
@@ -50,9 +50,15 @@ static int results_read_log(struct credimus_client *client, struct results_call 
 /* Returns 0 once it is worth looking again. A member that is gone or has pruned its log is found out by that look. */
 static int results_listen(struct credimus_client *client, void *context) {
     struct results_call *call = context;
-    int code = 0;
-    for (bool has_news = false; code == 0 && !has_news && client_now_ms() < client->bounds.until_ms;)
-        code = results_read_log(client, call, call->cursor, "&wait=true", &has_news);
+    char before[RESULTS_CURSOR_BYTES];
+    bool has_news;
+    int code;
+    do {
+        memcpy(before, call->cursor, sizeof before);
+        code = results_read_log(client, call, true, &has_news);
+        if (code == 0 && strcmp(before, call->cursor) == 0)
+            return session_not_yet(client, "there is no new result yet");
+    } while (code == 0 && !has_news && client_now_ms() < client->bounds.until_ms);
     if (code != 0 && client->outcome.hope == SESSION_HOPELESS && !results_is_refused(client, STATUS_NOT_FOUND))
         return code;
     return session_say(client, 0, "%s", "");
@@ -142,7 +148,7 @@ static int results_look(struct credimus_client *client, void *context) {
     const bool is_from_now = strcmp(call->following.position, "now") == 0;
     char path[RESULTS_PATH_BYTES];
     bool has_news;
-    SESSION_TRY(results_read_log(client, call, "now", "", &has_news));
+    SESSION_TRY(results_read_log(client, call, false, &has_news));
     (void)snprintf(path, sizeof path, "/v1/topics/%s/table?limit=%zu%s%s", call->following.topic,
                    is_from_now ? 1 : call->capacity,
                    is_from_now ? "" : "&after=", is_from_now ? "" : call->following.position);
@@ -161,12 +167,10 @@ static int results_await(struct credimus_client *client, struct results_call *ca
             code = requests_await(client, (uint32_t)left_ms, results_look, call);
         if (code != 0 || call->count > 0) return code;
         left_ms = until_ms - num_min_u64(client_now_ms(), until_ms);
-        if (left_ms > 0) SESSION_TRY(requests_await(client, (uint32_t)left_ms, results_listen, call));
-        if (client_now_ms() >= until_ms) break;
+        if (left_ms > 0) code = requests_await(client, (uint32_t)left_ms, results_listen, call);
+        if (code != 0 && code != CREDIMUS_E_TIMEOUT) return code;
+        if (client_now_ms() >= until_ms) return session_not_yet(client, "there is no new result yet");
     }
-    (void)session_say(client, CREDIMUS_E_TIMEOUT, "there is no new result yet");
-    memcpy(client->outcome.name, "OPEN", sizeof "OPEN");
-    return CREDIMUS_E_TIMEOUT;
 }
 
 static int results_take_arguments(struct credimus_client *client, const struct credimus_following *given,

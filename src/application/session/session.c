@@ -1,9 +1,12 @@
 /* The outcome of a call, and the checks of arguments that all calls share. */
 #include "session/session.h"
 
+#include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
 
 #include "base/num.h"
 #include "wire/field.h"
@@ -44,13 +47,33 @@ int session_hope_for(struct credimus_client *client, enum session_hope hope) {
     return client->outcome.code;
 }
 
+int session_not_yet(struct credimus_client *client, const char *sentence) {
+    (void)session_say(client, CREDIMUS_E_TIMEOUT, "%s", sentence);
+    memcpy(client->outcome.name, "OPEN", sizeof "OPEN");
+    return session_hope_for(client, SESSION_PASSING);
+}
+
 int session_lack_memory(struct credimus_client *client) {
     return session_say(client, CREDIMUS_E_MEMORY, "out of memory");
+}
+
+/* The child of a fork shares the parent's socket and its cancels, and would take its answers. So it gets its own of both. */
+static int session_adopt(struct credimus_client *client) {
+    const int file = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    const bool is_replaced = file >= 0 && dup3(file, client->bounds.cancel_file, O_CLOEXEC) >= 0;
+    if (file >= 0) (void)close(file);
+    if (!is_replaced) return session_say(client, CREDIMUS_E_MEMORY, "no file descriptor is left");
+    client_disown(client->connection);
+    client->has_met = false;
+    client->process = getpid();
+    if (client->cancelled_in == client->process) credimus_client_cancel(client);
+    return 0;
 }
 
 int session_begin(struct credimus_client *client) {
     if (client == NULL) return CREDIMUS_E_ARGUMENT;
     if (client->connection == NULL) return client->outcome.code;
+    if (client->process != getpid()) SESSION_TRY(session_adopt(client));
     client->may_have_landed = false;
     return session_say(client, 0, "%s", "");
 }

@@ -5,6 +5,8 @@
 #ifndef SESSION_SESSION_H
 #define SESSION_SESSION_H
 
+#include <sys/types.h>
+
 #include "client/connection.h"
 #include "credimus/client.h"
 
@@ -31,10 +33,13 @@ struct session_outcome {
 struct credimus_client {
     struct client *connection; /* NULL: the open has failed */
     struct client_bounds bounds;
+    _Atomic pid_t process;      /* that the connection and `bounds.cancel_file` belong to */
+    _Atomic pid_t cancelled_in; /* the process of the latest cancel */
     uint32_t timeout_ms;
     uint32_t waivers;
     bool has_met;         /* the server has named our group, and no request has failed since */
     bool may_have_landed; /* a write of the present call */
+    bool has_listened;    /* the present try has waited at the member, so no pause need follow it */
     struct session_outcome outcome;
     struct hash chain;
     struct credimus_trust *trust;
@@ -55,6 +60,8 @@ int session_say(struct credimus_client *client, int code, const char *format, ..
 int session_quote(struct credimus_client *client, int code, const json_t *problem);
 /* Gives the outcome that was just noted some hope, and returns its code. */
 int session_hope_for(struct credimus_client *client, enum session_hope hope);
+/* Notes CREDIMUS_E_TIMEOUT under the name OPEN, with hope. */
+int session_not_yet(struct credimus_client *client, const char *sentence);
 int session_lack_memory(struct credimus_client *client);
 
 /* Copies a caller's struct, which begins with its size and may be of an earlier or later release. `least_bytes` is its size in

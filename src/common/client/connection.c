@@ -30,6 +30,8 @@
 #include "wire/line.h"
 
 enum { TIMEOUT_SECONDS = 60, CONNECT_TIMEOUT_MS = 3000, URL_BYTES = 1024, REDIRECTS_MAX = 5 };
+/* libcurl counts the lookup of a name as connecting. Each of up to three name servers may be dead, and then takes five seconds. */
+enum { LOOKUP_TIMEOUT_MS = 15000 };
 enum { NOTICEABLE_MS = 3000, REMINDER_MS = 60000, TICK_MS = 1000 };
 /* A list's download gets further time for what has arrived, so only a slower one than this times out. */
 enum { LIST_BYTES_PER_MS = 1024 };
@@ -327,6 +329,11 @@ void client_close(struct client *client) {
     free(client);
 }
 
+void client_disown(struct client *client) {
+    client->curl = NULL;
+    client->driver = NULL;
+}
+
 const struct node_config *client_config(const struct client *client) { return &client->config; }
 
 void client_set_progress(struct client *client, client_progress *progress, void *context) {
@@ -371,6 +378,12 @@ static void client_guard_token(struct client *client) {
 /* What libcurl moves at a time. With its own sizes, a list takes thousands of turns. */
 enum { CLIENT_PIECE_BYTES = 256 << 10 };
 
+static bool client_needs_lookup(const struct client *client) {
+    const char *host = client->config.api;
+    const bool is_address = host[0] == '[' || host[strspn(host, "0123456789.:")] == '\0';
+    return client->resolved == NULL && (client->proxy != NULL || !is_address);
+}
+
 /* Options common to all requests. */
 static void set_common(struct client *client, const char *url) {
     CURL *curl = client->curl;
@@ -381,21 +394,28 @@ static void set_common(struct client *client, const char *url) {
     (void)curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
     (void)curl_easy_setopt(curl, CURLOPT_RESOLVE, client->resolved);
     (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
+    (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS,
+                           (long)CONNECT_TIMEOUT_MS + (client_needs_lookup(client) ? LOOKUP_TIMEOUT_MS : 0));
     (void)curl_easy_setopt(curl, CURLOPT_BUFFERSIZE, (long)CLIENT_PIECE_BYTES);
     (void)curl_easy_setopt(curl, CURLOPT_UPLOAD_BUFFERSIZE, (long)CLIENT_PIECE_BYTES);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take_reply);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, client);
     (void)curl_easy_setopt(curl, CURLOPT_SOCKOPTFUNCTION, client_on_socket);
 #if LIBCURL_VERSION_NUM >= 0x075700
-    /* Otherwise a call that ends early still waits for the lookup of a name. */
+    /* Otherwise a call that ends early still waits for the lookup of a name. Its thread then runs on, so a library with
+     * this code must stay loaded. */
     (void)curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, client->bounds != NULL ? 1L : 0L);
 #endif
 }
 
-/* libcurl reads the file at each handshake, so a client outlives a renewal. */
+/* Each handshake goes by the file as it is then, so a client outlives a renewal. libcurl would keep the authorities for a day, and a
+ * resumed session is not checked at all. */
 static void client_set_trust(const struct client *client) {
     if (client->trust[0] == '\0') return;
+    (void)curl_easy_setopt(client->curl, CURLOPT_SSL_SESSIONID_CACHE, 0L);
+#if LIBCURL_VERSION_NUM >= 0x075700
+    (void)curl_easy_setopt(client->curl, CURLOPT_CA_CACHE_TIMEOUT, 0L);
+#endif
     if (client->is_url) {
         (void)curl_easy_setopt(client->curl, CURLOPT_CAINFO, client->trust);
         (void)curl_easy_setopt(client->curl, CURLOPT_CAPATH, NULL);
@@ -668,7 +688,8 @@ static enum status client_exchange(struct client *client, const char *path, stru
                              ret_reply, ret_detail);
     struct reply reply = {0};
     size_t bytes = strlen(client->base) + strlen(path) + 1;
-    char *url = malloc(bytes);
+    if (client->curl == NULL) client->curl = curl_easy_init();
+    char *url = client->curl != NULL ? malloc(bytes) : NULL;
     client->failure = (struct client_failure){url != NULL ? CLIENT_UNANSWERED : CLIENT_OUT_OF_MEMORY, false};
     if (url == NULL) return config_refuse(ret_detail, STATUS_UNAVAILABLE, "out of memory");
     (void)snprintf(url, bytes, "%s%s", client->base, path);

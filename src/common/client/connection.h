@@ -110,6 +110,8 @@ enum status client_introduce(struct client *client, json_t *genesis, const json_
                              struct config_detail *ret_detail) MUST_USE;
 /* NULL is ignored. */
 void client_close(struct client *client);
+/* For the child of a fork: forgets the connection without a word on it, since it is still the parent's. The next call makes another. */
+void client_disown(struct client *client);
 const struct node_config *client_config(const struct client *client);
 /* Reports the progress of later uploads; NULL turns that off. */
 void client_set_progress(struct client *client, client_progress *progress, void *context);
