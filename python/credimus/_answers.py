@@ -168,6 +168,7 @@ class Belief(Struct, frozen=True):
             return explain_case(self.outcome, self.jury.odds, self.jury.one_in, self.status == "open")
         why = why_open(self.probabilities, self.promise, self.terms.decide_at if self.terms else None)
         why += IF_INDEPENDENT * any(it.enough_if_independent for it in self.lacks)
+        why += "".join(f" {it.detail}." for it in self.lacks if it.what == "weight")
         return explain(self.outcome, self.hypotheses, self.promise, self.textbook, why)
 
 

@@ -22,7 +22,7 @@ PORTION = 5000  # Even the longest subjects then fit into one request.
 SUBJECT_BYTES_MAX = 400
 GAP_MIN, GAP_MAX = 1e-6, 9e9
 CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f]")
-PASSING = ("BUSY", "TOO_OFTEN", "HANDING_OVER")
+PASSING = ("BUSY", "TOO_OFTEN", "HANDING_OVER", "UNAVAILABLE")
 
 
 class Cast(Written, frozen=True):

@@ -32,6 +32,8 @@ LIST_BYTES_MAX = max(256 << 20, os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAG
 # A member recognises a write that it has taken before, so every request can be repeated.
 RETRIES = urllib3.Retry(total=3, read=1, other=0, allowed_methods=None, backoff_factor=0.2, raise_on_status=False)
 LAST_CHANCE_SECONDS = 0.5  # for a request whose caller has no time left
+WAIT_SECONDS_MAX = 20  # as a member has it
+TOKEN, TOKEN_FILE_BYTES_MAX = re.compile(r"[0-9a-fA-F]{64}"), 4096
 
 
 def given(fields: Fields) -> dict[str, object]:
@@ -63,11 +65,21 @@ def locate(
         url, served = _configured(Path(place).absolute())
         usual = next((file for file in files if os.access(file, os.R_OK)), None)
     if token is None and (file := token_file or usual):
-        token = Path(file).read_text(encoding="utf-8-sig", errors="replace")
-    if token is not None and not re.fullmatch(r"[0-9a-fA-F]{64}", token := token.strip()):
+        token = _saved_token(file)
+    if token is not None and not TOKEN.fullmatch(token := token.strip()):
         raise ValueError("a token is 64 hex digits; pass the name of a token's file as token_file")
     allowed = (named.rstrip("/") for named in os.environ.get("CREDIMUS_ALLOW_HTTP", "").split())
     return url, token, served, token is not None and place.startswith("http://") and url not in allowed
+
+
+def _saved_token(file: FilePath) -> str:
+    """Editors add a byte order mark, and PowerShell writes UTF-16."""
+    with open(file, "rb") as opened:
+        saved = opened.read(TOKEN_FILE_BYTES_MAX)
+    token = saved.decode(json.detect_encoding(saved), errors="replace").strip()
+    if not TOKEN.fullmatch(token):
+        raise ValueError(f"{os.fspath(file)} is not a token: expected one line of 64 hex digits")
+    return token
 
 
 def _configured(directory: Path) -> tuple[str, Path | None]:
@@ -79,6 +91,15 @@ def _configured(directory: Path) -> tuple[str, Path | None]:
         return f"http://{config['api']}", None
     except (FileNotFoundError, NotADirectoryError, ValueError, KeyError, TypeError) as why:
         raise ValueError(f"{directory} is neither an http(s) URL nor a directory with a member's config.json") from why
+
+
+def _fingerprint(served: Path) -> str:
+    """The file is read for each request, since the member may have renewed its certificate."""
+    try:
+        certificate = ssl.PEM_cert_to_DER_cert(served.read_text().partition("-----BEGIN PUBLIC KEY")[0])
+    except (OSError, ValueError) as why:
+        raise Unreachable(f"the member has not started with TLS: {why}") from why
+    return hashlib.sha256(certificate).hexdigest()
 
 
 class _LoopbackConnection(urllib3.connection.HTTPConnection):
@@ -99,7 +120,7 @@ class _LoopbackPool(urllib3.HTTPConnectionPool):
 
 
 class Connection:
-    """A pool of connections to one member, safe to share between threads.
+    """A pool of connections to one member, safe to share between threads, and with the child of a fork.
 
     With `served`, the member must present the very certificate that it has announced in that file."""
 
@@ -115,21 +136,28 @@ class Connection:
         ca_file = ca_file or os.environ.get("CREDIMUS_CA_FILE") or None
         self.url = url
         self.timeout = timeout
-        self.pool = urllib3.PoolManager(maxsize=8, ca_certs=ca_file and os.fspath(ca_file))
-        if needs_loopback:
-            self.pool.pool_classes_by_scheme = {"http": _LoopbackPool}
-        self._served = served
-        self._pinned = ""
+        self._ca_file = ca_file and os.path.abspath(ca_file)  # Each handshake reads it, also after a chdir.
+        self._needs_loopback, self._served = needs_loopback, served
+        # By process, with the fingerprint that is pinned. A child must neither use nor lock its parent's.
+        self._pools: dict[int, tuple[str, urllib3.PoolManager]] = {}
         self._end = math.inf
         self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
 
     def until(self, end: float) -> "Connection":
         """The same, but its requests give up at that monotonic time, and are not repeated."""
-        if self._served:
-            self._pin(self._served)
         hurried = copy.copy(self)
         hurried._end = end
         return hurried
+
+    def close(self) -> None:
+        """Closes this process's idle connections."""
+        if kept := self._pools.get(os.getpid()):
+            kept[1].clear()
+
+    def listen(self, path: str, query: Fields) -> bytes:
+        """The answer to a GET, which the member holds back until it has news, or half of the time is up."""
+        wait = min((self._end - time.monotonic()) / 2, self.timeout / 2, WAIT_SECONDS_MAX)
+        return self._read(self.open(path, query, headers={"Credimus-Wait": str(int(1000 * max(wait, 0)))}))
 
     def fetch(self, path: str, query: Fields, body: object = None, *, most: int = ANSWER_BYTES_MAX) -> bytes:
         """The whole answer to a GET, or to a POST if there is a body: bytes as text, anything else as JSON."""
@@ -148,10 +176,8 @@ class Connection:
         timeout: float | None = None,
     ) -> urllib3.BaseHTTPResponse:
         """A successful response whose body has not been read yet."""
-        if self._served:
-            self._pin(self._served)
         try:
-            response = self.pool.request(
+            response = self._pool().request(
                 "GET" if body is None else "POST",
                 f"{self.url}{path}?{urlencode(given(query))}".rstrip("?"),
                 body=body if body is None or isinstance(body, bytes) else msgspec.json.encode(body),
@@ -168,15 +194,18 @@ class Connection:
             raise self._failure(response)
         return response
 
-    def _pin(self, served: Path) -> None:
-        """The file is read for each request, since the member may have renewed its certificate."""
-        try:
-            certificate = ssl.PEM_cert_to_DER_cert(served.read_text().partition("-----BEGIN PUBLIC KEY")[0])
-        except (OSError, ValueError) as why:
-            raise Unreachable(f"the member has not started with TLS: {why}") from why
-        if (fingerprint := hashlib.sha256(certificate).hexdigest()) != self._pinned:
-            self.pool = urllib3.PoolManager(maxsize=8, cert_reqs="CERT_NONE", assert_fingerprint=fingerprint)
-            self._pinned = fingerprint
+    def _pool(self) -> urllib3.PoolManager:
+        fingerprint = _fingerprint(self._served) if self._served else ""
+        if (kept := self._pools.get(os.getpid())) and kept[0] == fingerprint:
+            return kept[1]
+        if fingerprint:
+            pool = urllib3.PoolManager(maxsize=8, cert_reqs="CERT_NONE", assert_fingerprint=fingerprint)
+        else:
+            pool = urllib3.PoolManager(maxsize=8, ca_certs=self._ca_file)
+        if self._needs_loopback:
+            pool.pool_classes_by_scheme = {"http": _LoopbackPool}
+        self._pools[os.getpid()] = fingerprint, pool
+        return pool
 
     def _read(self, response: urllib3.BaseHTTPResponse, most: int = ANSWER_BYTES_MAX) -> bytes:
         answer = io.BytesIO()  # It hands over its bytes without a copy.

@@ -1,5 +1,6 @@
 """A member's server-sent events, resumed where they broke off."""
 
+import os
 import time
 from collections.abc import Iterator
 from contextlib import suppress
@@ -48,6 +49,7 @@ class Events(Iterator[Event]):
     def __init__(self, connection: Connection, query: Fields, after: str | None, timeout: float) -> None:
         self._connection, self._query, self._after, self._timeout = connection, query, after, timeout
         self._is_closed = False
+        self._blocks: Iterator[bytes] = iter(())
         self._connect()
 
     def __enter__(self) -> "Events":
@@ -58,6 +60,8 @@ class Events(Iterator[Event]):
 
     def __next__(self) -> Event:
         deadline = time.monotonic() + self._timeout
+        if self._process != os.getpid():  # The child of a fork would take its parent's events.
+            self._blocks = iter(())
         while not self._is_closed:
             if (block := next(self._blocks, None)) is not None and (event := self._event(block)):
                 return event
@@ -75,7 +79,7 @@ class Events(Iterator[Event]):
     def _connect(self) -> None:
         headers = {"Last-Event-ID": self._after} if self._after else {}
         patience = min(self._timeout, SILENCE_SECONDS_MAX)
-        self._connected_at = time.monotonic()
+        self._connected_at, self._process = time.monotonic(), os.getpid()
         self._response = self._connection.open("/v1/events", self._query, headers=headers, timeout=patience)
         if not self._response.headers.get("Content-Type", "").startswith("text/event-stream"):
             self.close()

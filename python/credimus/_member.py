@@ -42,7 +42,7 @@ _Found = TypeVar("_Found")
 
 
 class Member:
-    """A running member of a group. Threads can share one; a `with` statement closes its connections.
+    """A running member of a group. Threads and forks can share one; a `with` statement closes its connections.
 
     Every method can raise `Refused`, `Unreachable` and `BadAnswer`; those that take `ack` also `Pending`.
 
@@ -72,7 +72,7 @@ class Member:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._connection.pool.clear()
+        self._connection.close()
 
     def ask(
         self,
@@ -266,18 +266,23 @@ class Member:
         Args:
             after: The `position` of a change or of `position()`, from any member of the group; or "start".
             topic: Only this topic's subjects.
-            follow: Wait for further changes instead of ending.
+            follow: Wait for further changes instead of ending, also while the member restarts.
             timeout: Raise TimeoutError after so long without a change.
         """
         end = time.monotonic() + (patience := seconds(timeout))
+
+        def listen(connection: Connection) -> Changes:
+            news = decode(connection.listen("/v1/verdicts", {"after": after, "topic": topic, "wait": "true"}), Changes)
+            if news.position == after:
+                raise NotYet("nothing has changed")
+            return news
+
+        has_begun = False  # The first page does not wait: until it has come, "now" is no position to go back to.
         while True:
-            query = {"after": after, "topic": topic, "wait": "true" if follow else None}
-            try:
-                page = decode(self._connection.until(end).fetch("/v1/verdicts", query), Changes)
-            except Unreachable:
-                if time.monotonic() < end:
-                    raise
-                break
+            if follow and has_begun:
+                page = await_answer(self._connection, end - time.monotonic(), listen, patience)
+            else:
+                page = self._changes(after, topic, end, patience)
             yield from page.verdicts
             if page.more and page.position == after and not follow:
                 raise BadAnswer("the pages of /v1/verdicts repeat")
@@ -286,9 +291,8 @@ class Member:
             if page.verdicts:
                 end = time.monotonic() + patience
             elif time.monotonic() >= end:
-                break
-            after = page.position
-        raise TimeoutError(f"no verdict from {self._connection.url} for {patience:g} s")
+                raise TimeoutError(f"no verdict within {patience:g} s")
+            after, has_begun = page.position, True
 
     def certificate(self, question: str, *, first_epoch: int | None = None) -> bytes:
         """The certificate of a question, to store or to pass to `verify`.
@@ -637,7 +641,7 @@ class Member:
                 raise ValueError(f"{topic} never says {wanted!r}; expect one of {some(jury.hypotheses)}")
             if within is not None and jury.checkers is None:
                 raise ValueError(f"{topic} has no checkers, so it has no spot check for checked_within")
-            belief = decode(connection.fetch(f"{_topic(topic)}/question", {"subject": case}), Belief)
+            belief = decode(connection.listen(f"{_topic(topic)}/question", {"subject": case}), Belief)
             if belief.status == "open":
                 raise NotYet("the case still takes votes")
             sealed = connection.fetch(f"/v1/certificates/{_id(belief.question)}", {})
@@ -802,6 +806,14 @@ class Member:
         """
         query = {"types": ",".join(types) or None, "question": question and _id(question)}
         return Events(self._connection, query, after, seconds(timeout))
+
+    def _changes(self, after: str, topic: str | None, end: float, patience: float) -> Changes:
+        try:
+            return decode(self._connection.until(end).fetch("/v1/verdicts", {"after": after, "topic": topic}), Changes)
+        except Unreachable as why:
+            if time.monotonic() < end:
+                raise
+            raise TimeoutError(f"no verdict within {patience:g} s: {why}") from None
 
     def _terms(self, topic: str) -> Topic:
         return decode(self._connection.fetch(_topic(topic), {}), Topic)

@@ -22,7 +22,7 @@ from ._topics import Changes, Topic
 from ._tracked import CertifiedRecord, Reason
 from ._trust import Trust
 from ._verify import _time
-from ._waiting import NotYet, await_answer
+from ._waiting import PAUSE_SECONDS_FIRST, NotYet, await_answer
 
 SPREAD_NATS = 50  # A member refuses log-likelihoods that are further apart, and counts far less.
 TABLE_ROWS = 10_000
@@ -175,8 +175,10 @@ class Following:
         """Without `follow`, it ends once there are no more."""
         end = time.monotonic() + patience
         while True:
-            left = end - time.monotonic()
-            file = await_answer(self._connection, left, self._look) if follow else self._look(self._connection, False)
+            if follow:
+                file = await_answer(self._connection, end - time.monotonic(), self._look, patience)
+            else:
+                file = self._look(self._connection, False)
             found = self._verify(file) if file else []
             yield from found
             if found:
@@ -194,7 +196,7 @@ class Following:
             return connection.fetch(f"/v1/topics/{self._topic}/table", query, most=LIST_BYTES_MAX)
         except Refused as refusal:
             if refusal.error == "TOO_EARLY":
-                self._after = "0"
+                self._after = "0" if self._after == "now" else self._after
                 return None
             # A member that has just started, or is not the one that gave the position, may have yet to catch up.
             self._behind_since = min(self._behind_since, time.monotonic())
@@ -220,10 +222,12 @@ class Following:
         while time.monotonic() < end:
             query = {"topic": self._topic, "after": self._cursor, "limit": 1, "wait": "true"}
             try:
-                page = decode(self._connection.until(end).fetch("/v1/verdicts", query), Changes)
+                page = decode(self._connection.until(end).listen("/v1/verdicts", query), Changes)
             except (Unreachable, Refused):
-                time.sleep(0.02)
+                time.sleep(PAUSE_SECONDS_FIRST)
                 break
+            if page.position == self._cursor:  # The member may have had no waiting place.
+                time.sleep(PAUSE_SECONDS_FIRST)
             self._cursor = page.position
             if page.verdicts:
                 return True

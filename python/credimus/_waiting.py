@@ -20,19 +20,27 @@ class NotYet(Exception):
     """Says what is still missing."""
 
 
-def await_answer(connection: Connection, timeout: float, look: Callable[[Connection], Awaited]) -> Awaited:
-    """Looks until there is one. A member that is restarting, or has not heard of the subject, is worth waiting for."""
+def await_answer(
+    connection: Connection, timeout: float, look: Callable[[Connection], Awaited], patience: float | None = None
+) -> Awaited:
+    """Looks until there is one. A member that is restarting, or has not heard of the subject, is worth waiting for.
+
+    `patience` is the caller's whole time, if `timeout` is only what is left of it."""
     end, pause = time.monotonic() + timeout, PAUSE_SECONDS_FIRST
     while True:
+        began = time.monotonic()
         try:
             return _look_until(connection, end, look)
         except (NotYet, Unreachable, Refused) as why:
             if isinstance(why, Refused) and not _passes(why):
                 raise
-            if (left := end - time.monotonic()) <= 0:
-                raise TimeoutError(f"no verdict within {timeout:g} s: {why}") from None
-        time.sleep(min(pause, left))
-        pause = min(1.25 * pause, PAUSE_SECONDS_MAX)
+            if time.monotonic() >= end:
+                raise TimeoutError(f"no verdict within {patience or timeout:g} s: {why}") from None
+        if time.monotonic() < began + pause:
+            time.sleep(max(min(began + pause, end) - time.monotonic(), 0))
+            pause = min(1.25 * pause, PAUSE_SECONDS_MAX)
+        else:  # It has waited at the member.
+            pause = PAUSE_SECONDS_FIRST
 
 
 def _look_until(connection: Connection, end: float, look: Callable[[Connection], Awaited]) -> Awaited:

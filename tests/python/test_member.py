@@ -148,6 +148,53 @@ class Client(unittest.TestCase):
         with members[3].events("posterior", question=question, after=gap.id, timeout=HANG_SECONDS) as events:
             self.assertEqual(next(events), closed)
 
+    def test_verdicts_are_followed_through_a_restart(self) -> None:
+        node, question = cluster.members[3], self.ask()
+        follower = Member(node.directory, timeout=1)
+        self.assertRaises(TimeoutError, next, follower.verdicts("now", follow=True, timeout=1.5))
+        changes = follower.verdicts(follower.position(), follow=True, timeout=HANG_SECONDS)
+        first.close_question(question)
+        self.assertEqual(next(changes).question, question)
+        with ThreadPoolExecutor() as pool:
+            node.kill(signal.SIGTERM)
+            waiting = pool.submit(next, changes)
+            first.close_question(question := first.ask("While it is down", ["yes", "no"], evidence="own"))
+            node.start()
+            self.assertEqual(waiting.result().question, question)
+        cluster.settle()
+
+    def test_a_child_has_connections_of_its_own(self) -> None:
+        def local_port(member: Member) -> int:
+            response = member._connection.open("/v1/status", {})
+            port = response.connection.sock.getsockname()[1]
+            response.drain_conn()
+            return int(port)
+
+        question = self.ask()
+        with Member(cluster.members[0].directory) as member, member.events("posterior", question=question) as events:
+            port = local_port(member)
+            if (child := os.fork()) == 0:
+                try:
+                    os._exit(0 if local_port(member) != port and next(events).type == "gap" else 1)
+                finally:
+                    os._exit(1)
+            self.assertEqual(os.waitpid(child, 0)[1], 0)
+            self.assertEqual(local_port(member), port)
+            member.tell(question, "after the fork", llr=1)
+            self.assertEqual(next(events).type, "posterior")
+
+    def test_a_token_is_read_as_windows_saves_it(self) -> None:
+        node, file = cluster.members[0], Path(cluster.directory, "saved.token")
+        url = f"http://{node.config['api']}"
+        for encoding in "utf-16", "utf-16-le", "utf-16-be", "utf-8-sig":
+            file.write_bytes(f"{node.token}\r\n".encode(encoding))
+            Member(url, token_file=file).ask("Windows", ["yes", "no"], evidence="own")
+        self.assertRaisesRegex(ValueError, "/dev/zero is not a token", Member, url, token_file="/dev/zero")
+
+    def test_what_is_past_a_limit_is_refused_by_name(self) -> None:
+        self.assertRaisesRegex(Refused, "16384 bytes", list, first.questions("x" * 20000))
+        self.assertRaisesRegex(Refused, "16777216 bytes", first.tell, "0" * 32, "a", llr=1, content="x" * (17 << 20))
+
     def test_tls_is_verified_and_a_client_outlives_a_renewal(self) -> None:
         node = cluster.members[2]
         url, ca = f"https://{node.config['api']}", Path(node.directory, "tls-ca.crt")
