@@ -43,10 +43,12 @@ enum status genesis_take(const char *path, json_t *json, struct genesis *ret_gen
     }
     char *text = json_dumps(json, JSON_COMPACT);
     struct genesis *genesis = malloc(sizeof *genesis);
-    CHECK(text != NULL && genesis != NULL);
-    const enum status status = genesis_text_read(slice_of_text(text), genesis, &fault);
+    const bool has_memory = text != NULL && genesis != NULL;
+    const enum status status = has_memory ? genesis_text_read(slice_of_text(text), genesis, &fault) : STATUS_NO_SPACE;
     if (status == STATUS_OK)
         *ret_genesis = *genesis;
+    else if (!has_memory)
+        config_detail_set(ret_detail, "out of memory");
     else if (status == STATUS_NEWER_RULES)
         config_detail_set(ret_detail,
                           "%s: the group uses rules %u, but this release only supports rules 1 to %u: upgrade it",
