@@ -5,7 +5,7 @@ import { pageTest, see, world } from './page/harness.mjs';
 
 const site = `${pathToFileURL(world.site)}/`;
 const FIRST_RESULTS = {
-  ensemble: 'docs/use/kinds.html',
+  ensemble: 'docs/start/methods.html',
   'error rate': 'docs/start/error-rates.html',
   conformal: 'docs/start/error-rates.html',
   'LLM judge': 'docs/use/llm-judges.html',
@@ -24,10 +24,10 @@ pageTest('the search finds the right page first', async (page) => {
   }
 });
 
-pageTest('the menu has tutorials, tasks, reference and explanation in this order', async (page) => {
+pageTest('the menu has the start, the uses, operations, reference and internals in this order', async (page) => {
   await page.goto(`${site}docs/use/spot-check.html`);
   const captions = await page.locator('.sidebar-tree .caption').allTextContents();
-  assert.match(captions.join(), /^Tutorials,Tasks with a group,Tasks with models,(Tasks[^,]+,)+Reference,Explanation/);
+  assert.match(captions.join(), /^Start,Sensors and questions,Models,Block lists,Running a group,Reference,How it works/);
 });
 
 pageTest('a guide links to the manual page that it cites, and the reference has the docstrings', async (page) => {

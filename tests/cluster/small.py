@@ -1,4 +1,4 @@
-"""What the tests of small groups share: reports, and newcomers who come by the commands of docs/start/deploy.md."""
+"""What the tests of small groups share: reports, and newcomers who come by the commands of docs/operate/members.md."""
 
 import os
 import signal

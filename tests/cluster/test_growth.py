@@ -1,4 +1,4 @@
-"""A group gets more members than its genesis has places, by the commands of docs/start/deploy.md.
+"""A group gets more members than its genesis has places, by the commands of docs/operate/members.md.
 
 Without arguments, four members at four places become five. `test_growth.py MEMBERS` starts from the guide's eight
 places under rules 4, moves to rules 5 and grows to that many."""

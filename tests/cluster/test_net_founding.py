@@ -1,4 +1,4 @@
-"""Runs docs/start/deploy.md, "Founding by hand": four strangers found a group, each on a host of its own, a fifth
+"""Runs docs/start/group.md and docs/operate/members.md: four strangers found a group, each on its own host, a fifth
 joins, a key is lost and replaced, one leaves. Nobody writes a file but by those commands. What the page says a command
 prints, it prints.
 
@@ -14,7 +14,8 @@ from village import FOUNDERS, Village, all_agree, blocks_of, run_block, visit
 
 def run_page(village: Village) -> None:
     told = 0
-    for block, expected in blocks_of("docs/start/deploy.md", "Founding by hand"):
+    founding = blocks_of("docs/start/group.md", "Found the group")
+    for block, expected in founding + blocks_of("docs/operate/members.md", "Joining by hand"):
         if "member new delta" in block:  # its disk is gone
             village.stop("delta", signal.SIGKILL)
             shutil.rmtree(village.folder / "delta" / "delta")

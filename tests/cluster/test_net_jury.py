@@ -1,4 +1,4 @@
-"""Runs docs/start/several-machines.md: four hosts found a jury and work for two days, and a fifth verifies it."""
+"""Runs docs/use/daily-jury.md: four hosts found a group with a jury and work for two days, and a fifth verifies it."""
 
 import csv
 import shutil
@@ -7,7 +7,7 @@ from pathlib import Path
 from cluster import dice
 from village import FOUNDERS, Village, all_agree, blocks_of, run_block, visit
 
-PAGE = "docs/start/several-machines.md"
+PAGE = "docs/use/daily-jury.md"
 
 
 def read(path: Path) -> list[dict[str, str]]:
@@ -50,7 +50,8 @@ def work(village: Village, day: int) -> None:
 
 
 def run_page(village: Village) -> None:
-    for block, expected in blocks_of(PAGE, "Found the group")[: -len(blocks_of(PAGE, "Every day"))]:
+    adoption = blocks_of(PAGE, "Agree on the terms")[: -len(blocks_of(PAGE, "Every day"))]
+    for block, expected in blocks_of("docs/start/group.md", "Found the group") + adoption:
         run_block(village, block, expected)
         if "credimus start" in block:
             all_agree(village, FOUNDERS)

@@ -1,4 +1,4 @@
-"""Groups of one to three, by the commands of docs/start/deploy.md and docs/operate/backup.md: admissions that
+"""Groups of one to three, by the commands of docs/operate/members.md and docs/operate/backup.md: admissions that
 don't complete, new keys, and each way back from a lost ledger. `test_small.py NAME` runs one story."""
 
 import filecmp

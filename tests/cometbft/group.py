@@ -60,7 +60,7 @@ def lose_ledger(member: Member) -> None:
 
 
 def admit(cluster: Cluster) -> Member:
-    """A fifth member, made and voted in with the commands of docs/start/deploy.md; it is not started."""
+    """A fifth member, made and voted in with the commands of docs/operate/members.md; it is not started."""
     first, directory = cluster.members[0], Path(cluster.directory, "m4")
     address, file = f"127.0.0.1:{int(first.config['listen'].split(':')[1]) + 4}", Path(cluster.directory, "five.json")
     card = cluster.run("member", "new", directory, "--address", address, "--listen", address).strip()

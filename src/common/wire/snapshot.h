@@ -1,5 +1,5 @@
 /* A snapshot is the machine's serialised state at one height, and the state commits to it (docs/trust/protocol.md 9,
- * docs/clients/formats.md "Snapshot"). This file covers the parts that need no machine: the header and the root.
+ * src/common/wire/README.md "Snapshot"). This file covers the parts that need no machine: the header and the root.
  *
  * Every SNAPSHOT_INTERVAL blocks the parameters record names the newest one: [height, bytes, root]. Root is that of the
  * RFC 9162 tree whose leaves are the chunks, SNAPSHOT_CHUNK_BYTES each, the last one shorter. So a certificate of that

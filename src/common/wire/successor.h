@@ -1,6 +1,6 @@
 /* A successor has a new genesis, and nobody of the old group may be left to certify it. So each member tells its own hosts, with
  * its key, that "this genesis succeeds that one". Its **successors** are all such statements in a row, from the oldest that it
- * keeps to its present chain (docs/clients/formats.md, "Successors").
+ * keeps to its present chain (src/common/wire/README.md, "Successors").
  *
  * A statement signs, fixed width and big-endian:
  *     "credimus/successor/1" || the old chain (32) || the new chain (32) || place (4) || time (8) */

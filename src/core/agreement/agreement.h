@@ -109,7 +109,7 @@ void agreement_unmute(struct agreement *agreement, uint64_t now_us, uint64_t vie
 uint64_t agreement_signs_from(const struct agreement *agreement);
 
 /* Each nullify or finalize vote reserves the next view: a notarize vote there may be sent before it is durable, as long
- * as the vote that reserved it is (docs/trust/protocol.md 11). */
+ * as the vote that reserved it is (src/core/replica/README.md, "Ordering contract"). */
 bool agreement_is_reserved(const struct agreement *agreement, const struct vote *vote);
 /* The last view in which such a vote may have been lost before this start; 0: none. */
 uint64_t agreement_abstains_to(const struct agreement *agreement);

@@ -1,4 +1,4 @@
-/* A notarization counts only once its block is available here (docs/trust/protocol.md 11).
+/* A notarization counts only once its block is available here (src/core/replica/README.md, "Ordering contract").
  *
  * Notarize votes may leave before the block and its batches are durable, so every honest voter can lose them in a crash.
  * A notarization therefore stays pending until this member holds the block, its ancestors and their payloads. Meanwhile

@@ -1,4 +1,4 @@
-/* Which steps need no commit of their own (docs/trust/protocol.md 11).
+/* Which steps need no commit of their own (src/core/replica/README.md, "Ordering contract").
  *
  * Four writes can wait for the next commit: another member's batch, a notarize vote in a reserved view, an executed
  * height, and its certificate. Only the frames and events that are listed here can accompany them; anything else makes the

@@ -1,4 +1,4 @@
-/* What an external engine asks of a replica: ABCI 2.0 without its encoding (docs/trust/protocol.md 12). Only for a started replica
+/* What an external engine asks of a replica: ABCI 2.0 without its encoding (src/member/abci/README.md). Only for a started replica
  * whose genesis names such an engine.
  *
  * A transaction is a frame (wire/frame.h): a batch without contents, a proof or a renewal. Heights here are the engine's. One

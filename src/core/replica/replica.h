@@ -150,7 +150,7 @@ struct replica_mark replica_mark(const struct replica *replica);
 void replica_rewind(struct replica *replica, struct replica_mark mark);
 /* Signs, persists and sends the queued items as batches. Items that must wait are persisted individually. */
 void replica_flush(struct replica *replica, struct replica_time now);
-/* Whether all that was sent since the last flush and commit may leave without either (docs/trust/protocol.md 11). Clients are
+/* Whether all that was sent since the last flush and commit may leave without either (src/core/replica/README.md, "Ordering contract"). Clients are
  * told nothing meanwhile; replica_deadline_us says when to ask again. An owner that never asks is just as correct. */
 bool replica_may_defer(const struct replica *replica, struct replica_time now);
 

@@ -1,4 +1,4 @@
-/* Topics and proposals about them, as JSON (docs/use/topics.md). A proposal is one of
+/* Topics and proposals about them, as JSON (docs/start/concepts.md). A proposal is one of
  *
  *     {kind, and any of that kind's terms}
  *     {proposal: the id of one that waits}    {end: true}    {withdraw: true}

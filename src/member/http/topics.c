@@ -1,4 +1,4 @@
-/* The group's topics, and the proposals that wait (docs/use/topics.md). */
+/* The group's topics, and the proposals that wait (docs/start/concepts.md). */
 #include <inttypes.h>
 
 #include "api/topic.h"

@@ -3,7 +3,7 @@
  * small commits until it is closed (ledger/redo.h).
  *
  * It is the durable side of replica/ports.h: the persist functions collect what a replica hands over in one
- * transaction, and ledger_commit makes all of it durable (docs/trust/protocol.md 11). Invariants:
+ * transaction, and ledger_commit makes all of it durable (src/core/replica/README.md, "Ordering contract"). Invariants:
  * - A successful commit survives a process or machine crash; any other is lost as a whole.
  * - A block's leaves, executed batches and height are written in one transaction.
  * - Every row can be checked on its own: batches and blocks by their hash, votes and certificates by their signatures,

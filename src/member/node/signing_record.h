@@ -1,5 +1,5 @@
 /* CometBFT's record of its validator's last vote, below which it signs nothing. It is in the node's home, and is the
- * only thing that keeps a node from voting twice (docs/trust/protocol.md 12, "A node's amnesia").
+ * only thing that keeps a node from voting twice (src/member/abci/README.md, "A node's amnesia").
  *
  * Invariant: a blank record is made only for a member that has never started. */
 #ifndef NODE_SIGNING_RECORD_H

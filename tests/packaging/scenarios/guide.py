@@ -1,4 +1,4 @@
-"""Types the commands of docs/start/deploy.md, and sees whose packets the machines drop."""
+"""Types the commands of docs/use/hosts.md and an invitation, and sees whose packets the machines drop."""
 
 import re
 from pathlib import Path
@@ -7,7 +7,7 @@ import pages
 from cluster import Cluster
 from machines import AGREED, BANNED, DOUBTED, LATER, OPERATOR, Machine, on_each
 
-PAGE = Path(__file__).resolve().parents[3] / "docs/start/deploy.md"
+DOCS = Path(__file__).resolve().parents[3] / "docs"
 MEMBERS, HOSTS = ["alpha", "beta", "gamma", "delta"], ["mail", "firewall"]
 MACHINES = [*MEMBERS, *HOSTS]
 
@@ -18,8 +18,10 @@ class Reader:
     def __init__(self, machines: dict[str, Machine]) -> None:
         self.machines, self.members = machines, ["alpha"]
         self.chat: list[str] = []
-        self.sections = {text.split("\n")[0]: pages.BLOCKS.findall(text) for text in PAGE.read_text().split("\n## ")}
-        del self.sections["Founding by hand"]  # tests/cluster/test_net_founding.py types that
+        # tests/cluster/test_net_founding.py types the rest of the page on members.
+        invitation = (DOCS / "operate/members.md").read_text().split("\n## Joining by hand\n")[0]
+        guide = (DOCS / "use/hosts.md").read_text() + invitation
+        self.sections = {text.split("\n")[0]: pages.BLOCKS.findall(text) for text in guide.split("\n## ")}
 
     def follow(self, blocks: list[tuple[str, str]], newcomer: str = "beta") -> None:
         for block in blocks:
@@ -79,7 +81,7 @@ def the_unit_is_plain(alpha: Machine) -> None:
 
 def a_group(reader: Reader) -> None:
     machines = reader.machines
-    *invitation, own_hosts = reader.sections.pop("Growing into a group")
+    *invitation, own_hosts = reader.sections.pop("Inviting a member")
     for name in MEMBERS[1:]:
         reader.follow(invitation, name)
         reader.members.append(name)

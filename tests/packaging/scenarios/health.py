@@ -83,7 +83,7 @@ class Owner:
 
 def sets_up_unattended(alpha: Machine, web: Machine) -> str:
     """The manual's recipe can be repeated, and keeps its line valid."""
-    section = (TOP / "docs/start/deploy.md").read_text().split("### Unattended set-up")[1].split("\n#")[0]
+    section = (TOP / "docs/use/hosts.md").read_text().split("### Unattended set-up")[1].split("\n#")[0]
     on_member, on_host = re.findall(r"(?:^    .*\n)+", section, re.M)
     lines = set()
     for _ in range(2):

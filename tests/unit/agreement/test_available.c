@@ -1,4 +1,4 @@
-/* Early votes (docs/trust/protocol.md 11): reserved views, and notarizations of blocks that may be lost. */
+/* Early votes (src/core/replica/README.md, "Ordering contract"): reserved views, and notarizations of blocks that may be lost. */
 #include "agreement/state.h"
 #include "alone.h"
 

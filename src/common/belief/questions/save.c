@@ -1,4 +1,4 @@
-/* Saving a question, for snapshots of the state (docs/clients/formats.md, "Snapshot"); load.c reads it.
+/* Saving a question, for snapshots of the state (src/common/wire/README.md, "Snapshot"); load.c reads it.
  *
  * Invariant: a loaded question behaves exactly like the saved one, including refusals and charge. The order of
  * reports and entries is preserved because it breaks ties. The index layout is not, nor are the numbers of expiring

@@ -1,4 +1,4 @@
-/* Rounds: the subjects of juries and series, which are decided once (docs/clients/formats.md, "Rounds"). What members say in them
+/* Rounds: the subjects of juries and series, which are decided once (src/common/wire/README.md, "Rounds"). What members say in them
  * is a tell with a value:
  *
  *     reading     the number, in the subject "NAME at 2026-01-02T03:04:00Z", after the start of its round

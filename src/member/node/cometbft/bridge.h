@@ -1,4 +1,4 @@
-/* The bridge between a member and its CometBFT node: the ABCI socket in, the node's mempool out (docs/trust/protocol.md 12).
+/* The bridge between a member and its CometBFT node: the ABCI socket in, the node's mempool out (src/member/abci/README.md).
  *
  * It outlives a member that restarts from a snapshot, because the node exits when its connections close. With the
  * native engine every function does nothing. Invariant: no response and no transaction leaves before the turn that made

@@ -1,5 +1,5 @@
 /* A node whose record of its votes is in doubt follows the chain, but signs nothing until its member's lane has been
- * renewed (docs/trust/protocol.md 12, "A node's amnesia").
+ * renewed (src/member/abci/README.md, "A node's amnesia").
  *
  * Invariant: a muted record is replaced only by one above the height of a renewal that this process has requested. */
 #include <inttypes.h>

@@ -27,7 +27,7 @@ static uint32_t improvise_tips(struct improviser *x, struct tip ret_tips[MEMBERS
     return count;
 }
 
-/* A second signature is known to split the log of older rules (docs/operate/older-rules.md). */
+/* A second signature is known to split the log of older rules (docs/operate/upgrading.md). */
 static bool improvise_copy_of_batch(struct improviser *x, struct frame *frame) {
     const struct tip tip = improvise_any_tip(x);
     struct replica_batch old;
