@@ -75,7 +75,7 @@ enum json_flaw json_take_character(const uint8_t **at, const uint8_t *end, struc
     if (first == '\\') return json_take_escape(at, end, ret_character);
     if (first < 0x80) return first < ' ' ? JSON_CONTROL : JSON_SOUND;
     const size_t bytes = 1U + (first >= 0xc0) + (first >= 0xe0) + (first >= 0xf0);
-    while (ret_character->bytes<bytes && * at<end &&* * at>> 6 == 2)
+    while (ret_character->bytes < bytes && *at != end && (**at & 0xc0) == 0x80)
         ret_character->data[ret_character->bytes++] = *(*at)++;
     return utf8_valid(slice_of(ret_character->data, ret_character->bytes)) ? JSON_SOUND : JSON_NOT_UTF8;
 }
