@@ -1,4 +1,4 @@
-"""What a lone report and a lone question cost in a new group and after many questions, and how long `export` then takes.
+"""What a lone report and a lone question cost in a new group and in an old one, and how long `export` takes.
 
 Four members take them through the first. Figures are the average member's, and span two snapshots each.
 """

@@ -573,7 +573,8 @@ def check_ended_jury(cluster: Cluster, client: Driven) -> None:
     assert client.call("wait", id=case, ms=PATIENT_MS) == (0, "OK", -1, "", "dog")
     propose(end=True)
     ended = client.call("wait", id=case, ms=PATIENT_MS)
-    assert (ended.code, ended.result) == (0, "dog") and "jury has ended" in ended.sentence, ended
+    assert ended.name == "CHECKS_UNKNOWN", ended  # a liar could say so to hide a broken bound
+    assert client.open(directory=cluster.members[3].directory, waivers=1).must("wait", id=case) == "dog"  # VALID_ONLY
 
 
 def check_forks(cluster: Cluster, client: Driven) -> None:

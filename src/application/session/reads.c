@@ -70,7 +70,6 @@ struct session_wait {
     struct credimus_inquiry inquiry;
     struct reply certificate;
     struct reply jury_table; /* for a calibrated jury's case */
-    bool has_jury_ended;
     bool may_wait;
 };
 
@@ -120,9 +119,7 @@ static int session_judge_verdict(struct credimus_client *client, const struct se
     const struct credimus_belief *belief = &client->findings.claim.belief;
     const struct credimus_reliance reliance = {
         .inquiry = wait->inquiry,
-        .jury_table = wait->has_jury_ended
-                          ? NULL
-                          : (const uint8_t *)(wait->jury_table.text != NULL ? wait->jury_table.text : ""),
+        .jury_table = (const uint8_t *)(wait->jury_table.text != NULL ? wait->jury_table.text : ""),
         .jury_table_size = wait->jury_table.bytes};
     struct credimus_judgement judgement = {0};
     const char *fault = "";
@@ -152,14 +149,13 @@ static void session_put_table_path(const struct credimus_client *client, const j
     (void)snprintf(ret_path, SESSION_TABLE_PATH_BYTES, "/v1/topics/%s/table?limit=1", escaped);
 }
 
-/* A jury's spot checks end with it. Its case is then judged like a stored certificate. */
+/* A jury's spot checks end with it. Only the member says that it has ended, so the judge then misses that proof. */
 static int session_fetch_table(struct credimus_client *client, const char *path, struct session_wait *wait) {
     const int code = session_fetch(client, path, &wait->jury_table);
-    wait->has_jury_ended =
-        code == CREDIMUS_E_REFUSED && strcmp(client->outcome.name, status_name(STATUS_UNKNOWN_TOPIC)) == 0;
-    if (!wait->has_jury_ended) return code;
+    if (code != CREDIMUS_E_REFUSED || strcmp(client->outcome.name, status_name(STATUS_UNKNOWN_TOPIC)) != 0)
+        return code;
     reply_free(&wait->jury_table);
-    return session_say(client, 0, "the member says that this jury has ended, so its spot checks are unknown");
+    return 0;
 }
 
 /* The member holds the JSON back until there is a verdict. */

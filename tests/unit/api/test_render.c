@@ -83,7 +83,7 @@ static void number_that_stays_open_then_its_values_as_text(void **state) {
         text.data,
         "\"number\": {\"unit\": \"°C\", \"decimals\": 2, \"tolerance\": \"0.50\", "
         "\"observed_us\": null, \"value\": \"21.30\", \"ranges\": {\"live\": {\"members\": 1, \"low\": \"21.00\", "
-        "\"high\": \"21.50\"}, \"safe\": {\"members\": 1, \"low\": null, \"high\": null}}}}"));
+        "\"high\": \"21.50\"}, \"safe\": {\"members\": 1, \"low\": null, \"high\": null}}}, "));
     text_free(&text);
 }
 
@@ -96,8 +96,8 @@ static void open_belief_then_no_outcome(void **state) {
     render_belief(&text, NULL, &belief, FINALITY_LOCAL);
     text_put(&text, "", 1);
     assert_non_null(strstr(text.data, "\"mode\": \"panel\""));
-    assert_non_null(strstr(text.data, "\"status\": \"open\", \"outcome\": null, \"family\": null"));
-    assert_non_null(strstr(text.data, "\"canary\": null, \"finality\": \"local\""));
+    assert_non_null(strstr(text.data, "\"status\": \"open\", \"outcome\": null, \"finality\": \"local\""));
+    assert_non_null(strstr(text.data, "\"canary\": null"));
     text_free(&text);
 }
 
