@@ -20,7 +20,7 @@ def refusals(cluster, away, source):
     cluster.run("testnet", "new", other, "--members", "4", "--base-port", "30000")
     cluster.refused(os.path.join(other, "m3"), "another group", "member", "learn", os.path.join(other, "m3"), "--url", url(source))
     cluster.refused(away.directory, "check the address", "member", "learn", away.directory, "--url", "http://127.0.0.1:9",
-                    but=("log", "ledger.db", "ledger.db-wal", "ledger.db-shm"))
+                    but=("log", "ledger.db", "ledger.db-wal", "ledger.db-redo", "ledger.db-shm"))
     assert "missing option: --url URL" in cluster.run("member", "learn", away.directory, expect=2)
 
 

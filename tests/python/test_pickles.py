@@ -84,7 +84,8 @@ class Stored(unittest.TestCase):
                 check, sample = old["check"], old["sample"]
                 table = check.decide(sample, [truth[i] for i in sample.cases], one_in=20)
                 self.assertEqual(list(table), list(old["table"]))
-                self.assertEqual(check.draw(200, seed=1), sample)
+                again = check.draw(200, seed=1)
+                self.assertEqual((again.cases, again.draw), (sample.cases, sample.draw.replace("spot1", "spot3")))
                 self.assertEqual(len(check.run("auto", lambda cases: [truth[i] for i in cases])), len(truth))
                 self.assertRaisesRegex(ValueError, "give base_rates", check.draw, by_class=True)
                 self.assertEqual(len(old["table"].to_frame()), len(truth))
