@@ -20,6 +20,7 @@
 #include "cmd/terminal/progress.h"
 #include "home/directory.h"
 #include "home/interrupt.h"
+#include "ledger/backup.h"
 #include "ledger/begin.h"
 
 enum { OPTION_URL, OPTION_TOKEN, OPTION_ROSTER };
@@ -150,15 +151,6 @@ static int fill_ledger(struct snapshot_restore_job *restoring) {
                                : refuse_ledger(restoring, status, ledger_error_text(restoring->ledger));
 }
 
-/* Closing checkpoints the write-ahead log, leaving a single file. */
-static int check_closed(const struct snapshot_restore_job *restoring) {
-    char log[CONFIG_PATH_BYTES + 16];
-    struct stat found;
-    (void)snprintf(log, sizeof log, "%s-wal", restoring->name);
-    if (lstat(log, &found) != 0) return COMMAND_DONE;
-    return refuse_ledger(restoring, STATUS_IO, "its write-ahead log could not be checkpointed");
-}
-
 static int snapshot_restore_make_ledger(struct snapshot_restore_job *restoring) {
     char detail[DETAIL_BYTES];
     enum status status = ledger_open(restoring->name, &restoring->config.chain, restoring->config.member,
@@ -166,7 +158,8 @@ static int snapshot_restore_make_ledger(struct snapshot_restore_job *restoring) 
     if (status != STATUS_OK) return refuse_ledger(restoring, status, detail);
     int code = fill_ledger(restoring);
     ledger_close(restoring->ledger);
-    return code == COMMAND_DONE ? check_closed(restoring) : code;
+    if (code != COMMAND_DONE || ledger_is_one_file(restoring->name)) return code;
+    return refuse_ledger(restoring, STATUS_IO, "its write-ahead log could not be checkpointed");
 }
 
 /* --- the marks, and the name --- */

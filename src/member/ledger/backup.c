@@ -41,7 +41,8 @@ struct backup_job {
     uint8_t *step; /* STEP_BYTES */
     uint64_t done_bytes;
     uint64_t total_bytes;
-    char name[NAME_BYTES]; /* the copy's temporary name */
+    char name[NAME_BYTES];      /* the copy's temporary name */
+    char source_path[PATH_MAX]; /* without links: the ledger's other files lie beside it */
 };
 
 static enum status backup_explain_errno(const struct backup_job *copying, const char *what, int error) {
@@ -139,8 +140,8 @@ static enum status backup_copy_side_file(struct backup_job *copying, const char 
                                          enum status (*copy)(struct backup_job *copying, int from, int to)) {
     char name[NAME_BYTES + 16];
     int to = -1;
-    (void)snprintf(name, sizeof name, "%s%s", copying->copy->source, suffix);
-    int from = owner_open(name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+    (void)snprintf(name, sizeof name, "%s%s", copying->source_path, suffix);
+    int from = OWNER_CALL(copying->copy->source, open(name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
     if (from < 0) return errno == ENOENT ? STATUS_OK : backup_explain_errno(copying, "opening the log", errno);
     (void)snprintf(name, sizeof name, "%s%s", copying->name, suffix);
     enum status status = backup_create_file(copying, name, &to);
@@ -313,13 +314,10 @@ static enum status backup_unshare_contents(struct backup_job *copying, sqlite3 *
 }
 
 static enum status backup_absorb_into(struct backup_job *copying, sqlite3 *database) {
-    char source[PATH_MAX];
     uint64_t version = 0;
     TRY(database_number(database, "PRAGMA user_version", &version));
     if (version < SCHEMA_VERSION_SEGMENTS) return STATUS_OK;
-    if (OWNER_CALL(copying->copy->source, realpath(copying->copy->source, source) == NULL))
-        return backup_explain_errno(copying, "reading the ledger", errno);
-    TRY(segment_attach(database, source));
+    TRY(segment_attach(database, copying->source_path));
     TRY(database_execute(database,
                          "PRAGMA cell_size_check = ON; PRAGMA synchronous = OFF; PRAGMA journal_mode = OFF; BEGIN"));
     TRY(backup_absorb_bodies(copying, database));
@@ -416,6 +414,8 @@ static enum status backup_copy_ledger(struct backup_job *copying, struct ledger_
     TRY(name_files(copying));
     copying->source = owner_open(copying->copy->source, O_RDONLY | O_CLOEXEC);
     if (copying->source < 0) return backup_explain_errno(copying, "opening the ledger", errno);
+    if (OWNER_CALL(copying->copy->source, realpath(copying->copy->source, copying->source_path) == NULL))
+        return backup_explain_errno(copying, "opening the ledger", errno);
     TRY(backup_create_file(copying, copying->name, &copying->target));
     enum status status = backup_make_copy(copying, copied);
     remove_leftovers(copying);
@@ -442,4 +442,15 @@ enum status ledger_copy(const struct ledger_copy *copy, struct ledger_copied *re
     free(copying);
     if (status == STATUS_OK) *ret_copied = copied;
     return status;
+}
+
+bool ledger_is_one_file(const char *path) {
+    static const char *const SUFFIXES[] = {"-wal", REDO_SUFFIX};
+    char name[NAME_BYTES + 16];
+    struct stat found;
+    for (size_t i = 0; i < sizeof SUFFIXES / sizeof SUFFIXES[0]; i++) {
+        (void)snprintf(name, sizeof name, "%s%s", path, SUFFIXES[i]);
+        if (lstat(name, &found) == 0) return false;
+    }
+    return true;
 }

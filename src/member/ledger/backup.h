@@ -42,4 +42,7 @@ struct ledger_copied {
 enum status ledger_copy(const struct ledger_copy *copy, struct ledger_copied *ret_copied, char *ret_detail,
                         size_t detail_bytes) MUST_USE;
 
+/* Whether a closed ledger has neither log beside it, so that it may be renamed alone. A full disk can leave either. */
+bool ledger_is_one_file(const char *path);
+
 #endif

@@ -14,7 +14,7 @@ static bool commit_has_lost_transaction(const struct ledger *ledger) {
     return ledger->has_transaction && sqlite3_get_autocommit(ledger->database) != 0;
 }
 
-enum status commit_begin(struct ledger *ledger) {
+static enum status commit_begin(struct ledger *ledger) {
     if (ledger->has_transaction) return commit_has_lost_transaction(ledger) ? STATUS_IO : STATUS_OK;
     TRY(database_run(ledger->statements[STATEMENT_BEGIN]));
     ledger->has_transaction = true;
@@ -34,20 +34,29 @@ static void commit_roll_back(struct ledger *ledger) {
     segment_roll_back(&ledger->segment);
 }
 
-static enum status commit_apply(void *ledger, const struct write *write) {
+static enum status commit_apply(void *context, const struct write *write) {
+    struct ledger *ledger = context;
     TRY(commit_begin(ledger));
-    return write_apply(ledger, write);
+    ledger->replay_bans++;
+    const enum status status = write_apply(ledger, write);
+    ledger->replay_bans--;
+    return status;
 }
 
 /* Goes back to the last commit, or on an error to the last filing. */
 static enum status commit_rewind(struct ledger *ledger) {
     commit_roll_back(ledger);
-    ledger->writing = true; /* so that the replay does not begin another */
     enum status status = pending_each(&ledger->unfiled, commit_apply, ledger);
     if (status == STATUS_OK && ledger->height_begun) status = STATUS_CORRUPT;
     if (status != STATUS_OK) commit_roll_back(ledger);
     ledger->writing = ledger->pending.first != NULL;
     return status;
+}
+
+/* Applies all writes again, in a new transaction. */
+static enum status commit_replay(struct ledger *ledger) {
+    TRY(commit_rewind(ledger));
+    return pending_each(&ledger->pending, commit_apply, ledger);
 }
 
 static void commit_drop_pending(struct ledger *ledger) {
@@ -57,7 +66,23 @@ static void commit_drop_pending(struct ledger *ledger) {
 }
 
 void commit_keep_transaction(struct ledger *ledger) {
-    if (!ledger->writing && commit_has_lost_transaction(ledger)) commit_drop_pending(ledger);
+    if (ledger->replay_bans > 0 || !commit_has_lost_transaction(ledger)) return;
+    if (ledger->failure != STATUS_OK) pending_clear(&ledger->pending);
+    const enum status status = commit_replay(ledger);
+    if (status != STATUS_OK) ledger_fail(ledger, status, "putting writes back after an error in a read");
+}
+
+/* The write may borrow from the last read (a batch header that becomes a leaf), so copy it before releasing that. */
+enum status commit_take_write(struct ledger *ledger, const struct write *write) {
+    struct pending taken = {0};
+    const struct write *copy;
+    enum status status = pending_add(&taken, write, &copy);
+    ledger_release(ledger);
+    pending_move(&taken, &ledger->pending);
+    ledger->writing = true;
+    if (status == STATUS_OK) status = ledger->failure;
+    if (status == STATUS_OK) status = commit_apply(ledger, copy);
+    return status == STATUS_CORRUPT && ledger->replay_bans == 0 ? commit_replay(ledger) : status;
 }
 
 /* Filing. */
@@ -97,9 +122,10 @@ static enum status commit_file(struct ledger *ledger, bool is_lagging) {
 
 /* The commit. */
 
-static enum status commit_append_or_file(struct ledger *ledger) {
+static enum status commit_append_or_file(struct ledger *ledger, bool is_lagging) {
     const bool has_bodies = ledger->segment.end != ledger->segment.committed_end;
-    if (!ledger->may_append || ledger->owes_doubt || has_bodies) return commit_file(ledger, true);
+    if (!is_lagging || !ledger->may_append || ledger->owes_doubt || has_bodies)
+        return commit_file(ledger, is_lagging);
     TRY(commit_begin(ledger));
     TRY(round_prune(ledger));
     const enum status status = redo_append(&ledger->redo, &ledger->pending);
@@ -107,12 +133,14 @@ static enum status commit_append_or_file(struct ledger *ledger) {
     return status == STATUS_TOO_LARGE || status == STATUS_DISK_FULL ? commit_file(ledger, true) : status;
 }
 
-/* After a full disk, replays all into a new transaction, ready to commit. Any other error is final. */
-static enum status commit_bear(struct ledger *ledger, enum status status) {
+/* After a full disk, replays all into a new transaction, ready to commit. Any other error is final, unless a read has caused it. */
+static enum status commit_make_durable(struct ledger *ledger, bool is_lagging) {
+    enum status status = commit_append_or_file(ledger, is_lagging);
+    if (status == STATUS_CORRUPT && commit_replay(ledger) == STATUS_OK)
+        status = commit_append_or_file(ledger, is_lagging);
     if (status == STATUS_DISK_FULL && !database_sync_failed(ledger->database)) {
         ledger_say(ledger, STATUS_DISK_FULL, "committing");
-        status = commit_rewind(ledger);
-        if (status == STATUS_OK) status = pending_each(&ledger->pending, commit_apply, ledger);
+        status = commit_replay(ledger);
         if (status == STATUS_OK) return STATUS_DISK_FULL;
         ledger_fail(ledger, status, "putting a step back that found no room on the disk");
     }
@@ -142,7 +170,7 @@ enum status ledger_commit(struct ledger *ledger) {
     enum status status = ledger->failure;
     if (status == STATUS_OK && ledger->writing) {
         commit_check_position(ledger);
-        status = commit_bear(ledger, commit_append_or_file(ledger));
+        status = commit_make_durable(ledger, true);
     }
     if (status == STATUS_DISK_FULL) return status;
     if (status != STATUS_OK) {
@@ -183,8 +211,7 @@ enum status commit_settle(struct ledger *ledger) {
     ledger_release(ledger);
     if (ledger->writing) commit_drop_pending(ledger);
     TRY(ledger->failure);
-    if (ledger->is_lagging || ledger->has_transaction || ledger->owes_doubt)
-        TRY(commit_bear(ledger, commit_file(ledger, false)));
+    if (ledger->is_lagging || ledger->has_transaction || ledger->owes_doubt) TRY(commit_make_durable(ledger, false));
     redo_close(&ledger->redo);
     (void)unlink(ledger->redo.path);
     return STATUS_OK;

@@ -6,16 +6,17 @@
  *
  * Invariants: the open transaction holds `unfiled` and then `pending`. After a failure nothing more is written, and reads see the last
  * commit. A full disk is no failure: SQLite rolls back, and all writes are replayed at once. So reads never lag the replica, and only
- * whole steps become durable. */
+ * whole steps become durable. Nor is an error in a read, after which SQLite rolls back, or, if a page was damaged, refuses all writes of
+ * that transaction with STATUS_CORRUPT. All writes are replayed then too. */
 #ifndef LEDGER_COMMIT_H
 #define LEDGER_COMMIT_H
 
 #include "ledger/database.h"
 #include "ledger/detail.h"
 
-/* Begins the transaction, unless it is open. */
-enum status commit_begin(struct ledger *ledger) MUST_USE;
-/* An error of the disk during a read makes SQLite roll back by itself. This puts the committed writes back. */
+/* Adds a copy to `pending`, and applies it. Errors as write_apply. */
+enum status commit_take_write(struct ledger *ledger, const struct write *write) MUST_USE;
+/* Puts the writes back, if SQLite has rolled back by itself. */
 void commit_keep_transaction(struct ledger *ledger);
 
 /* At a start, once the position is loaded: applies what the last run has left in the redo log. A loss raises a doubt. STATUS_IO,

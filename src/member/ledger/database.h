@@ -56,6 +56,7 @@ struct ledger {
     bool may_append;      /* to the redo log: this run's last filing has succeeded */
     bool owes_doubt;      /* the next filing stores `doubt`, or that there is none */
     bool height_begun;    /* it holds the next height's leaves or batches, but not its row */
+    uint32_t replay_bans; /* calls under way that a replay would upset: of write_apply, and loading the position */
     enum status failure;  /* of a write: sticky */
     char error[LEDGER_ERROR_BYTES];
     char doubt[LEDGER_ERROR_BYTES]; /* about the previous run's data: ledger/mend.h */

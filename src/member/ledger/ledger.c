@@ -238,7 +238,9 @@ static enum status ledger_connect(const char *path, const struct detail *detail,
 
 static enum status ledger_load(struct ledger *ledger, const struct detail *detail) {
     TRY(ledger_prepare_all(ledger, detail));
+    ledger->replay_bans++;
     TRY(load_position(ledger, detail));
+    ledger->replay_bans--;
     return detail_explain(detail, commit_recover(ledger), "reading the redo log", "");
 }
 

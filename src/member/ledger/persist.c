@@ -10,17 +10,6 @@
 #include "ledger/snapshot.h"
 #include "ledger/write.h"
 
-/* The write may borrow from the last read (a batch header that becomes a leaf), so copy it before releasing that. */
-static enum status ledger_take_write(struct ledger *ledger, const struct write *write) {
-    const struct write *copy;
-    enum status status = pending_add(&ledger->pending, write, &copy);
-    ledger->writing = true;
-    ledger_release(ledger);
-    for (size_t i = 0; i < WRITE_PIECES; i++) ledger->tidy.written_bytes += write->pieces[i].bytes;
-    if (status == STATUS_OK) status = commit_begin(ledger);
-    return status == STATUS_OK ? write_apply(ledger, copy) : status;
-}
-
 void ledger_persist(struct ledger *ledger, const struct write *write) {
     static const char *const WHAT[WRITE_KINDS] = {
         [WRITE_BATCH] = "keeping a batch",
@@ -58,7 +47,8 @@ void ledger_persist(struct ledger *ledger, const struct write *write) {
         [WRITE_NOTE] = "keeping a note",
     };
     if (ledger->failure != STATUS_OK) return;
-    enum status status = ledger_take_write(ledger, write);
+    for (size_t i = 0; i < WRITE_PIECES; i++) ledger->tidy.written_bytes += write->pieces[i].bytes;
+    enum status status = commit_take_write(ledger, write);
     if (status != STATUS_OK) ledger_fail(ledger, status, WHAT[write->kind]);
 }
 

@@ -16,6 +16,7 @@
 #include "base/region.h"
 #include "crypto/sha256.h"
 #include "home/keys.h"
+#include "ledger/backup.h"
 #include "ledger/begin.h"
 #include "ledger/segment.h"
 #include "node/state.h"
@@ -159,7 +160,7 @@ static enum status arrival_make_ledger(struct node *node, const char *path, cons
     if (status != STATUS_OK)
         node_log(LOG_ERROR, "can't create a ledger for it: %s", detail[0] != '\0' ? detail : status_text(status));
     ledger_close(ledger);
-    return status;
+    return status == STATUS_OK && !ledger_is_one_file(path) ? STATUS_IO : status;
 }
 
 static enum status make_from_state(struct node *node, const char *path) {

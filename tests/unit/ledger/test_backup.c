@@ -229,6 +229,22 @@ static void closed_while_a_copy_is_under_way_then_the_log_stays_and_nothing_is_l
     assert_int_not_equal(access(log, F_OK), 0);
 }
 
+static void source_is_a_link_then_the_logs_beside_its_target_are_copied(void **state) {
+    struct backup_bench *bench = *state;
+    struct ledger *ledger = files_open_ledger(bench->path, &bench->sample.chain);
+    const struct replica_storage storage = ledger_storage(ledger);
+    struct ledger_copied copied;
+    char link[PATH_BYTES + 8];
+    for (int i = 0; i < 3; i++) backup_test_write_height(&bench->sample, &storage, ledger);
+    file_kill(bench->path, ledger);
+    (void)snprintf(link, sizeof link, "%s.link", bench->path);
+    assert_int_equal(symlink(bench->path, link), 0);
+    bench->copying.source = link;
+    assert_int_equal(ledger_copy(&bench->copying, &copied, NULL, 0), STATUS_OK);
+    assert_int_equal(unlink(link), 0);
+    assert_int_equal(copied.height, 6);
+}
+
 static void name_taken_no_source_or_no_folder_then_refused(void **state) {
     struct backup_bench *bench = *state;
     FILE *file = fopen(bench->copy, "w");
@@ -382,6 +398,8 @@ int main(void) {
         cmocka_unit_test_setup_teardown(copy_under_way_then_the_file_stands_still_and_the_log_grows,
                                         backup_test_set_up, backup_test_tear_down),
         cmocka_unit_test_setup_teardown(closed_while_a_copy_is_under_way_then_the_log_stays_and_nothing_is_lost,
+                                        backup_test_set_up, backup_test_tear_down),
+        cmocka_unit_test_setup_teardown(source_is_a_link_then_the_logs_beside_its_target_are_copied,
                                         backup_test_set_up, backup_test_tear_down),
         cmocka_unit_test_setup_teardown(name_taken_no_source_or_no_folder_then_refused, backup_test_set_up,
                                         backup_test_tear_down),

@@ -5,6 +5,7 @@
 #include "ledger/mend.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -17,8 +18,10 @@
 
 #include "base/prng.h"
 #include "files.h"
+#include "ledger/backup.h"
 #include "ledger/check.h"
 #include "ledger/database.h"
+#include "ledger/fold.h"
 #include "sample.h"
 
 enum { DISK_BLOCK_BYTES = 4096, DISK_BLOCKS = 8192, KEPT_MAX = 16384 };
@@ -275,9 +278,63 @@ static void transaction_rolled_back_unasked_then_committed_writes_stay(void **st
     check_kept(bench);
     write_well(bench, 1);
     assert_int_equal(database_execute(bench->ledger->database, "ROLLBACK"), STATUS_OK);
-    assert_int_equal(write_some(bench), STATUS_IO);
+    write_well(bench, 1);
     check_kept(bench);
     mend_test_end(bench);
+    mend_test_start(bench);
+    check_kept(bench);
+}
+
+static void mend_test_read_spoilt_page(struct mend_bench *bench) {
+    uint64_t count;
+    assert_int_equal(database_number(bench->ledger->database, "SELECT max(bytes) FROM epoch", &count),
+                     STATUS_CORRUPT);
+}
+
+/* SQLite then takes no more writes in that transaction, which is nearly always open. */
+static void read_meets_a_spoilt_page_then_commits_go_on(void **state) {
+    struct mend_bench *bench = *state;
+    const struct replica_storage storage = ledger_storage(bench->ledger);
+    uint64_t page = 0;
+    assert_int_equal(
+        database_number(bench->ledger->database, "SELECT rootpage FROM sqlite_schema WHERE name = 'epoch'", &page),
+        STATUS_OK);
+    assert_int_equal(fold_and_truncate(bench->ledger), STATUS_OK);
+    const struct file_log whole = file_read_part(bench->path, FILE_TABLES);
+    const uint8_t junk[DISK_BLOCK_BYTES] = {0xa5};
+    const int file = open(bench->path, O_WRONLY | O_CLOEXEC);
+    const off_t at = (off_t)(page - 1) * DISK_BLOCK_BYTES;
+    assert_int_equal(pwrite(file, junk, sizeof junk, at), sizeof junk);
+    ledger_drop_cache(bench->ledger);
+    write_well(bench, 2);
+    for (unsigned i = 0; i < 12; i++) {
+        struct sample_batch batch;
+        if (i % 2 == 0) mend_test_read_spoilt_page(bench);
+        sample_batch(&bench->sample, 2, &batch);
+        sample_persist_batch(&storage, &batch);
+        if (i % 3 == 0) storage.persist_resubmitted(storage.context, &batch.hash);
+        mend_test_read_spoilt_page(bench);
+        assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
+        bench->kept[bench->kept_count++] = batch.hash;
+        check_kept(bench);
+    }
+    mend_test_read_spoilt_page(bench);
+    mend_test_end(bench);
+    assert_true(ledger_is_one_file(bench->path));
+    assert_int_equal(pwrite(file, whole.data + at, DISK_BLOCK_BYTES, at), DISK_BLOCK_BYTES);
+    assert_int_equal(close(file), 0);
+    free(whole.data);
+    mend_test_start(bench);
+    check_kept(bench);
+}
+
+static void closed_on_a_full_disk_then_not_one_file(void **state) {
+    struct mend_bench *bench = *state;
+    write_well(bench, 2);
+    file_fill_disk(true);
+    mend_test_end(bench);
+    file_fill_disk(false);
+    assert_false(ledger_is_one_file(bench->path));
     mend_test_start(bench);
     check_kept(bench);
 }
@@ -375,6 +432,8 @@ int main(void) {
         CASE(small_commits_then_a_block_each_and_a_filing_once_the_log_is_full),
         CASE(killed_then_marked_as_lagging_until_it_is_closed),
         CASE(transaction_rolled_back_unasked_then_committed_writes_stay),
+        CASE(read_meets_a_spoilt_page_then_commits_go_on),
+        CASE(closed_on_a_full_disk_then_not_one_file),
         CASE(synced_bytes_damaged_then_doubt_until_somebody_has_acted_on_it),
         CASE(sync_failed_and_power_lost_later_then_no_doubt_and_nothing_lost),
         CASE(log_that_can_not_be_synced_then_doubt),
