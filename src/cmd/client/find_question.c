@@ -127,8 +127,8 @@ static void question_search_consider(struct question_search *search, const json_
     question_search_count(search, FIT_SUBJECT, belief);
 }
 
-static void question_search_consider_all(struct question_search *search, const struct reply *reply) {
-    const json_t *questions = json_object_get(reply->json, "questions");
+static void question_search_consider_all(struct question_search *search, const json_t *page) {
+    const json_t *questions = json_object_get(page, "questions");
     for (size_t i = 0; i < json_array_size(questions); i++)
         question_search_consider(search, json_array_get(questions, i));
 }
@@ -142,9 +142,23 @@ static bool question_search_look_up(struct client *client, struct question_searc
         client_call(client, "/v1/lookup?limit=1000", slice_of_text(search->text), "text/plain", &reply, &detail) !=
             STATUS_OK)
         return false;
-    if (json_is_null(json_object_get(reply.json, "next"))) question_search_consider_all(search, &reply);
+    if (json_is_null(json_object_get(reply.json, "next"))) question_search_consider_all(search, reply.json);
     reply_free(&reply);
     if (search->counts[FIT_SUBJECT] > 0) return true;
+    memset(search->counts, 0, sizeof search->counts);
+    return false;
+}
+
+/* A whole title, subject or id outranks all parts of titles, so those need no search. An older member refuses the query. */
+static bool question_search_try_whole(struct client *client, struct question_search *search) {
+    char text[3 * TITLE_BYTES_MAX + 1], path[sizeof text + 160];
+    if (search->subject.kind != SUBJECT_TEXT) return false;
+    path_escape(search->text, text);
+    (void)snprintf(path, sizeof path, "/v1/questions?text=%s&limit=%d&whole=true", text, LIMIT);
+    json_t *page = client_peek(client, path);
+    if (json_is_null(json_object_get(page, "next"))) question_search_consider_all(search, page);
+    json_decref(page);
+    if (search->counts[FIT_SUBJECT] + search->counts[FIT_ID] > 0) return true;
     memset(search->counts, 0, sizeof search->counts);
     return false;
 }
@@ -158,7 +172,7 @@ static int question_search_collect(struct client *client, struct question_search
                        cursor[0] != '\0' ? "&cursor=" : "", cursor);
         int code = client_get(client, path, &reply);
         if (code != COMMAND_DONE) return code;
-        question_search_consider_all(search, &reply);
+        question_search_consider_all(search, reply.json);
         (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
         reply_free(&reply);
         if (cursor[0] == '\0') return COMMAND_DONE;
@@ -195,7 +209,8 @@ int find_question(const struct invocation *invocation, const char *text, char re
     search = (struct question_search){.text = text,
                                       .may_guess = strcmp(command, "show") == 0 || strcmp(command, "why") == 0};
     subject_of(slice_of_text(text), &search.subject);
-    if (!question_search_look_up(client, &search)) code = question_search_collect(client, &search);
+    if (!question_search_look_up(client, &search) && !question_search_try_whole(client, &search))
+        code = question_search_collect(client, &search);
     client_close(client);
     if (code != COMMAND_DONE) return code;
     if (strcmp(command, "certificate") == 0) question_search_prefer_verdict(&search);

@@ -255,6 +255,7 @@ bool catalog_next_verdict(struct catalog *catalog, struct catalog_place *place, 
 
 void catalog_begin(struct catalog *catalog) {
     memset(&catalog->shelf, 0, offsetof(struct shelf, data));
+    sieve_free(&catalog->sieve);
     catalog->tallies_count = 0;
     catalog->store->position.ranked_below[CATALOG_BY_NUMBER] = INT64_MAX;
 }
@@ -304,6 +305,39 @@ bool catalog_next_row(struct catalog *catalog, int64_t number, struct catalog_ro
            catalog_get(catalog, number, ret_row);
 }
 
+struct slice catalog_title_of(const struct catalog_row *row) {
+    return slice_of(row->words, strcspn(row->words, "\n"));
+}
+
+struct slice catalog_subject_of(const struct catalog_row *row) {
+    const char *newline = memrchr(row->words, '\n', row->words_bytes);
+    const size_t skipped = newline != NULL ? (size_t)(newline - row->words) + 1 : 0;
+    return slice_of(row->words + skipped, row->words_bytes - skipped);
+}
+
+static void catalog_sift(struct catalog *catalog, const struct catalog_row *row) {
+    const struct sieve_keys keys = {{catalog_hash(catalog_title_of(row)), catalog_hash(catalog_subject_of(row)),
+                                     catalog_hash(slice_of(row->id.bytes, CATALOG_ID_KEY_BYTES))}};
+    sieve_add(&catalog->sieve, row->number, &keys);
+}
+
+bool catalog_next_sifted(struct catalog *catalog, const struct sieve_keys *keys, int64_t number,
+                         struct catalog_row *ret_row) {
+    const int64_t end = sieve_end(&catalog->sieve);
+    if (!catalog_next_row(catalog, sieve_skip(&catalog->sieve, number, keys), ret_row)) return false;
+    if (number <= end && ret_row->number > end) catalog_sift(catalog, ret_row);
+    return true;
+}
+
+/* As catalog_replace, for a row within the sieve. */
+static void catalog_sift_again(struct catalog *catalog, const struct catalog_row *old,
+                               const struct catalog_row *row) {
+    if (old != NULL && row != NULL && question_id_equal(&old->id, &row->id) && strcmp(old->words, row->words) == 0)
+        return;
+    if (old != NULL) sieve_note_gone(&catalog->sieve);
+    if (row != NULL && row->number <= sieve_end(&catalog->sieve)) catalog_sift(catalog, row);
+}
+
 bool catalog_next_named(struct catalog *catalog, struct slice subject, int64_t number, struct catalog_row *ret_row) {
     sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_NAME_NEXT, catalog_hash(subject), number);
     if (!store_step(catalog->store, result)) return false;
@@ -332,6 +366,7 @@ void catalog_replace(struct catalog *catalog, const struct catalog_row *old, con
         if (old != NULL) catalog_delete_rank(catalog, old, key);
         if (row != NULL) catalog_put_rank(catalog, row, key);
     }
+    if (number <= sieve_end(&catalog->sieve)) catalog_sift_again(catalog, old, row);
     bool has_same_names = old != NULL && row != NULL && old->names_count == row->names_count;
     if (old != NULL && !has_same_names) catalog_write_names(catalog, STORE_NAME_DELETE, old);
     if (old != NULL) catalog_tally_row(catalog, old, -1);

@@ -6,6 +6,7 @@
 #define INDEX_CATALOG_H
 
 #include "index/shelf.h"
+#include "index/sieve.h"
 #include "subject/title.h"
 #include "wire/record.h"
 
@@ -73,6 +74,7 @@ struct catalog {
     } tallies[CATALOG_TALLIES_PENDING];
     size_t tallies_count;
     struct shelf shelf;
+    struct sieve sieve; /* the owner frees it */
 };
 
 /* A new string in which "Straße" and "STRASSE" are the same. */
@@ -91,6 +93,14 @@ bool catalog_next_named(struct catalog *catalog, struct slice subject, int64_t n
 int64_t catalog_last(struct catalog *catalog);
 /* The first row beyond this number. */
 bool catalog_next_row(struct catalog *catalog, int64_t number, struct catalog_row *ret_row);
+/* The first and the last line of a row's words. Without a subject, both are the title. */
+struct slice catalog_title_of(const struct catalog_row *row);
+struct slice catalog_subject_of(const struct catalog_row *row);
+/* A row's keys are the catalog_hash of each of those lines, and of so many bytes of its id. */
+enum { CATALOG_ID_KEY_BYTES = 3 };
+/* As catalog_next_row, but it may skip rows that have none of these keys. */
+bool catalog_next_sifted(struct catalog *catalog, const struct sieve_keys *keys, int64_t number,
+                         struct catalog_row *ret_row);
 /* Whether the row's fickle fields have to be kept up to date. */
 bool catalog_minds_fickle(const struct catalog *catalog, int64_t number);
 /* `old` is the row as catalog_get gave it, or NULL for a new one; `row` is NULL to delete it. */

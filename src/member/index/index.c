@@ -238,6 +238,7 @@ void index_close(struct index *index) {
     follow_close(index);
     store_close(&index->store);
     priority_free(&index->provisional);
+    sieve_free(&index->catalog.sieve);
     mentions_free(&index->mentions);
     moves_free(&index->moves);
     pruning_free(&index->pruning);

@@ -1,5 +1,5 @@
 /* Pages of questions (index/search.h). Without a text, the counts are looked up and the page is a walk along the ranks.
- * With one, all rows are read and counted, and a heap keeps the matches up to the end of the page.
+ * With one, all rows are read and counted, or for a whole text those that pass the sieve. A heap keeps the matches up to the end of the page.
  *
  * A cursor is {number, key, 1} of the last row of the page before. For a title, the key is its first bytes. */
 #include "index/search.h"
@@ -27,6 +27,8 @@ struct search {
     char *text;    /* case-folded */
     char *subject; /* the text in its canonical spelling, case-folded */
     bool may_be_id;
+    bool is_sifted; /* every match has one of the keys */
+    struct sieve_keys keys;
     int64_t outcome;
     uint32_t counted; /* the classes that pass every filter but the status */
     struct catalog_walk walk;
@@ -73,15 +75,27 @@ static bool search_id_begins(struct slice id, const char *text) {
     return true;
 }
 
-/* The subject is the last line of a row's words. */
 static bool search_has_text(const struct search *search, const struct catalog_row *row) {
-    struct slice words = slice_of(row->words, row->words_bytes);
-    if (words.bytes == 0) return false;
-    if (memmem(words.data, words.bytes, search->text, strlen(search->text)) != NULL) return true;
+    const struct slice text = slice_of_text(search->text), subject = catalog_subject_of(row);
+    if (row->words_bytes == 0) return false;
+    if (search->query.is_whole ? slice_equal(catalog_title_of(row), text) || slice_equal(subject, text)
+                               : memmem(row->words, row->words_bytes, text.data, text.bytes) != NULL)
+        return true;
     if (search->may_be_id && search_id_begins(slice_of(row->id.bytes, QUESTION_ID_BYTES), search->text)) return true;
-    const uint8_t *newline = memrchr(words.data, '\n', words.bytes);
-    size_t skipped = newline != NULL ? (size_t)(newline - words.data) + 1 : 0;
-    return slice_equal(slice_of(words.data + skipped, words.bytes - skipped), slice_of_text(search->subject));
+    return slice_equal(subject, slice_of_text(search->subject));
+}
+
+/* False if the text may be a beginning of an id that is too short for a key. */
+static bool search_find_keys(struct search *search) {
+    const struct slice text = slice_of_text(search->text);
+    uint8_t id[CATALOG_ID_KEY_BYTES];
+    search->keys.hashes[0] = search->keys.hashes[2] = catalog_hash(text);
+    search->keys.hashes[1] = catalog_hash(slice_of_text(search->subject));
+    if (!search->may_be_id) return true;
+    if (text.bytes < 2 * sizeof id) return false;
+    MUST(bytes_from_hex(slice_of(text.data, 2 * sizeof id), id, sizeof id));
+    search->keys.hashes[2] = catalog_hash(slice_of(id, sizeof id));
+    return true;
 }
 
 /* Without a text. True at the end of the page. */
@@ -163,7 +177,9 @@ static void search_keep_match(struct search *search, const struct catalog_row *r
 static bool search_scan(struct search *search) {
     struct catalog_row row;
     for (unsigned i = 0; i < SEARCH_PORTION; i++) {
-        if (!catalog_next_row(search->catalog, search->unread, &row)) return true;
+        if (search->is_sifted ? !catalog_next_sifted(search->catalog, &search->keys, search->unread, &row)
+                              : !catalog_next_row(search->catalog, search->unread, &row))
+            return true;
         search->unread = row.number;
         if (!search_has_text(search, &row)) continue;
         if (search->outcome != 0 && row.outcome != search->outcome) continue;
@@ -261,6 +277,7 @@ struct search *search_begin(struct catalog *catalog, const struct search_query *
     search->text = catalog_fold(text);
     search->subject = catalog_fold(subject.text);
     search->may_be_id = search->text[strspn(search->text, "0123456789abcdef")] == '\0';
+    search->is_sifted = query->is_whole && search_find_keys(search);
     search->outcome = query->outcome != NULL ? catalog_hash(slice_of_text(query->outcome)) : 0;
     search->counted = search_classes(query, false);
     search->walk = (struct catalog_walk){search_keys[query->order], query->order == SEARCH_OLDEST,

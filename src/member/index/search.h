@@ -1,6 +1,6 @@
 /* Search: one page of the list of questions, in steps of bounded work between which rows may change.
  *
- * A page costs its own length and the rows that it skips. Only a search for text reads every row. */
+ * A page costs its own length and the rows that it skips. Only a search for a part of a text reads every row. */
 #ifndef INDEX_SEARCH_H
 #define INDEX_SEARCH_H
 
@@ -25,6 +25,7 @@ enum search_order {
 struct search_query {
     /* A part of the title or the subject in any letter case, the subject in any spelling, or the beginning of the id. */
     const char *text;
+    bool is_whole;       /* no mere part of a title or a subject matches */
     const char *outcome; /* decided for exactly this */
     bool has_status;
     enum question_status status;

@@ -262,12 +262,88 @@ static void pages_skip_no_question_while_others_are_forgotten(void **state) {
     }
 }
 
+/* Row `number` is "Pump N", about "Plant N"; its id begins with N. */
+static void catalog_test_note_pump(struct catalog *catalog, uint32_t number, uint32_t n) {
+    char title[32], subject[32];
+    struct catalog_row old, row = {.number = number};
+    (void)snprintf(title, sizeof title, "Pump %" PRIu32, n);
+    (void)snprintf(subject, sizeof subject, "Plant %" PRIu32, n);
+    struct record_belief belief = catalog_test_belief_of(title);
+    belief.about.subject = slice_of_text(subject);
+    struct writer id = writer_of(belief.question.bytes, QUESTION_ID_BYTES);
+    writer_put_u32(&id, n << 8);
+    catalog_describe(&belief, false, &row);
+    memcpy(row.id.bytes + 8, &number, sizeof number);
+    catalog_replace(catalog, catalog_get(catalog, number, &old) ? &old : NULL, &row);
+}
+
+static unsigned catalog_test_select_whole(struct catalog *catalog, const char *text, struct search_page *ret_page) {
+    return catalog_test_select(catalog, &(struct search_query){.text = text, .is_whole = true}, &(struct cursor){0},
+                               SEARCH_PAGE_MAX, ret_page);
+}
+
+static void whole_title_subject_or_id_then_few_rows_are_read(void **state) {
+    enum { COUNT = 20000 };
+    static const char *const texts[] = {"PUMP 1234", "plant 1234", "0004d2", "0004D200"};
+    struct index_store store = {0};
+    struct catalog catalog = catalog_test_open(&store);
+    struct search_page page;
+    (void)state;
+    for (uint32_t i = 0; i < COUNT; i++) catalog_test_note_pump(&catalog, i, i);
+    (void)catalog_test_work(&store);
+    assert_in_range(catalog_test_select_whole(&catalog, "pump", &page), 2, COUNT);
+    assert_int_equal(page.count, 0);
+    const int first_work = catalog_test_work(&store);
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        assert_int_equal(catalog_test_select_whole(&catalog, texts[i], &page), 1);
+        assert_in_range(catalog_test_work(&store), 1, first_work / 20);
+        assert_int_equal(page.count, 1);
+        assert_int_equal(catalog_test_number(&page.questions[0]), 1234);
+    }
+    catalog_test_select_whole(&catalog, "0004d", &page);
+    assert_int_equal(page.count, 16);
+    sieve_free(&catalog.sieve);
+    store_close(&store);
+}
+
+static void rows_come_change_and_go_then_a_whole_text_finds_all_of_its_own(void **state) {
+    enum { COUNT = 1500, PUMPS = 200, GAP = 7 };
+    uint32_t pumps[COUNT] = {0}; /* 0: there is no row */
+    struct prng prng = catalog_test_prng();
+    struct index_store store = {0};
+    struct catalog catalog = catalog_test_open(&store);
+    struct search_page page;
+    (void)state;
+    for (uint32_t step = 0; step < 4 * COUNT; step++) {
+        const uint32_t i = (uint32_t)prng_below(&prng, step < COUNT ? step + 1 : COUNT);
+        const uint32_t n = 1 + (uint32_t)prng_below(&prng, PUMPS);
+        const bool goes = pumps[i] != 0 && prng_chance(&prng, 1, 3);
+        char text[32];
+        uint32_t found = 0;
+        if (goes)
+            catalog_test_note(&catalog, GAP * i, NULL);
+        else
+            catalog_test_note_pump(&catalog, GAP * i, n);
+        pumps[i] = goes ? 0 : n;
+        if (!prng_chance(&prng, 1, 5)) continue;
+        (void)snprintf(text, sizeof text, "pump %" PRIu32, n);
+        catalog_test_select_whole(&catalog, text, &page);
+        for (uint32_t j = 0; j < COUNT; j++)
+            if (pumps[j] == n) assert_int_equal(catalog_test_number(&page.questions[found++]), GAP * j);
+        assert_int_equal(page.count, found);
+    }
+    sieve_free(&catalog.sieve);
+    store_close(&store);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(any_query_then_the_pages_of_a_naive_sort),
         cmocka_unit_test(a_page_costs_its_length_among_many_questions),
         cmocka_unit_test(rows_that_change_while_a_key_is_ranked_appear_once_and_in_order),
         cmocka_unit_test(text_in_another_case_or_form_then_found),
+        cmocka_unit_test(whole_title_subject_or_id_then_few_rows_are_read),
+        cmocka_unit_test(rows_come_change_and_go_then_a_whole_text_finds_all_of_its_own),
         cmocka_unit_test(pages_skip_no_question_while_others_are_forgotten),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -209,6 +209,10 @@ static enum status argument_take_own(struct request *request, const char *value)
     return argument_take_bool(value, &request->questions.is_own);
 }
 
+static enum status argument_take_whole(struct request *request, const char *value) {
+    return argument_take_bool(value, &request->questions.is_whole);
+}
+
 static enum status argument_take_brief(struct request *request, const char *value) {
     return argument_take_bool(value, &request->is_brief);
 }
@@ -260,6 +264,7 @@ const struct argument_kind argument_status = {argument_take_status, "open, decid
 const struct argument_kind argument_subject = {argument_take_subject, "UTF-8 text"};
 const struct argument_kind argument_text = {argument_take_text, "UTF-8 text"};
 const struct argument_kind argument_brief = {argument_take_brief, "true or false"};
+const struct argument_kind argument_whole = {argument_take_whole, "true or false"};
 const struct argument_kind argument_topics = {argument_take_topics, "true or false"};
 const struct argument_kind argument_types = {argument_take_types,
                                              "event types separated by commas, such as posterior,verdict"};

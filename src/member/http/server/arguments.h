@@ -10,7 +10,7 @@ route_key key_chunk, key_epoch, key_family, key_page_file, key_problem, key_proo
 extern const struct argument_kind argument_ack, argument_algorithm, argument_atomic, argument_batches, argument_brief,
     argument_closed, argument_cursor, argument_dry_run, argument_epoch, argument_from, argument_limit,
     argument_observation, argument_order, argument_outcome, argument_own, argument_question, argument_read,
-    argument_status, argument_subject, argument_text, argument_topics, argument_types;
+    argument_status, argument_subject, argument_text, argument_topics, argument_types, argument_whole;
 
 enum status argument_take_bool(const char *value, bool *ret_bool) MUST_USE;
 

@@ -25,7 +25,7 @@ struct route_argument {
     const char *fallback; /* the default, as a client would write it; NULL: none */
 };
 
-enum { ROUTE_KEYS_MAX = 2, ROUTE_ARGUMENTS_MAX = 12 };
+enum { ROUTE_KEYS_MAX = 2, ROUTE_ARGUMENTS_MAX = 13 };
 
 /* What a route has for a token that reads or writes only some topics. */
 enum route_scope {
