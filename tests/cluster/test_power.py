@@ -163,7 +163,7 @@ def an_old_ledger_is_rewritten_whole_or_not_at_all() -> None:
             banned.append(f"11.0.0.{step + 1}")
             alpha.run("report", banned[-1])
             cut(alpha, kept=KEEP_NOTHING)
-            page_size("PRAGMA journal_mode = DELETE", "PRAGMA page_size = 4096", "VACUUM", "PRAGMA journal_mode = WAL")
+            page_size("PRAGMA journal_mode = DELETE", "PRAGMA page_size = 1024", "VACUUM", "PRAGMA journal_mode = WAL")
             network.call("sync", "--file-system", str(alpha.root))
             (alpha.work / "log").write_text("")
             alpha.switch[LEFT] = step
@@ -178,7 +178,7 @@ def an_old_ledger_is_rewritten_whole_or_not_at_all() -> None:
             if has_ended:
                 break
         cut(alpha, kept=KEEP_NOTHING)
-        assert step > 3 and page_size() == 1024
+        assert step > 3 and page_size() == 4096
 
 
 def a_host_keeps_what_it_has_confirmed() -> None:
