@@ -13,7 +13,7 @@ cmd_library_sources = files(
   'lists/allow_fetch.c', 'lists/allow_read.c',
   # Try it on one machine.
   'try/demo.c', 'try/demo_alone.c', 'try/demo_coin.c', 'try/demo_group.c', 'try/demo_host.c', 'try/demo_list.c', 'try/demo_live.c',
-  'try/demo_digits.c', 'try/demo_models.c', 'try/demo_questions.c', 'try/demo_screen.c', 'try/demo_story.c',
+  'try/demo_digits.c', 'try/demo_models.c', 'try/demo_office.c', 'try/demo_questions.c', 'try/demo_screen.c', 'try/demo_story.c',
   'try/lab_options.c', 'try/lab_program.c', 'try/sim_options.c',
   'try/processes.c', 'try/quorum.c', 'try/testnet.c', 'try/testnet_up.c',
   # Found a group and change its members.
@@ -87,10 +87,16 @@ foreach model : ['m0', 'm1', 'm2', 'm3']
 endforeach
 model_files = custom_target('model_files', output: 'model_files.c', input: model_tables,
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
+sensor_tables = []
+foreach name : ['truth', 'light', 'co2', 'temp', 'lighthum', 'tempco2', 'ratio']
+  sensor_tables += files('../../examples/sensors' / name + '.csv')
+endforeach
+sensor_files = custom_target('sensor_files', output: 'sensor_files.c', input: sensor_tables,
+  command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
 cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, recovery_dep, node_dep, jansson, curl, libuv,
   transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, figures_dep, sqlite, libcrypto]
-cmd_lib = static_library('cmd', cmd_library_sources, checker_files, model_files, include_directories: source_root, dependencies: cmd_deps,
+cmd_lib = static_library('cmd', cmd_library_sources, checker_files, model_files, sensor_files, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument, override_options: file_by_file + seldom_run)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)
 cmd_sources = files('main.c')

@@ -1,4 +1,4 @@
-"""The demo tells of questions, a spot check and a list in under 90 lines, and its whole story with --all. It leaves neither a process nor a directory: not when all
+"""The demo tells of real sensors, small lies and the proof of a report in under 90 lines, and its whole story with --all. It leaves neither a process nor a directory: not when all
 is well, not when a member dies, not when it is interrupted."""
 import atexit
 import csv
@@ -108,21 +108,40 @@ def works(*command):
     return shutil.which(command[0]) is not None and subprocess.run(command, capture_output=True).returncode == 0
 
 
+def check_record(said: str) -> None:
+    """Each row of the plot has the counts that a backtest of the examples' own tables gives."""
+    sensors = EXAMPLES.parent / "sensors"
+    truth = list(csv.reader((sensors / "truth.csv").read_text().splitlines()))[1:]
+    lies = "".join(f"{name},{'-50,0' if was == 'empty' else '0,-50'}\n" for name, was in truth)
+    files = [sensors / f"{name}.csv" for name in ("light", "co2", "temp", "lighthum", "tempco2", "ratio")]
+    with tempfile.TemporaryDirectory() as folder:
+        for liar in "a.csv", "b.csv":
+            Path(folder, liar).write_text(f"subject,loglik_empty,loglik_occupied\n{lies}")
+        options = ["--answers", sensors / "truth.csv", "--answer-every", "200", "-o", "out.csv"]
+        command = [BINARY, "backtest", "a.csv", "b.csv", *files, *options]
+        subprocess.run(command, cwd=folder, check=True, capture_output=True)
+        rows = list(csv.DictReader(Path(folder, "out.csv").read_text().splitlines()))
+    expected = []
+    for batch in (rows[first : first + 200] for first in range(0, 2000, 200)):
+        right = sum(row["outcome"] == row["truth"] for row in batch)
+        undecided = sum(not row["outcome"] for row in batch)
+        expected.append((str(right), str(200 - right - undecided), str(undecided)))
+    assert re.findall(r" to +\d+  [#x.]{50} +(\d+) +(\d+) +(\d+)", said) == expected, said
+
+
 def check_short_story():
     said = Demo().end(0)
     check_size(said)
-    check_said(said, "1. Eight members face a question",
+    check_record(said)
+    check_said(said, "1. Real sensors earn their verdicts", "reputation 0.00 0.00 1.00", "OK q1999 decided: empty",
+               "2. The same two tell a thousand small lies",
                "tails | heads", f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads",
                "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict",
                "even if 2 of 8",
                "the verdict heads tails heads heads tails tails heads tails tails heads heads tails",
                f"weight of m0 and m1{' 1.00' * 6} 0.83 0.67 0.50 0.33 0.17 0.00", f"weight of the others{' 1.00' * 12}",
-               "m0, m1 keep opposing verdicts", "OK a report by m0", "observation flip 500", "signed vector clock", "REFUSED forged-lie.cert",
-               "4. The same group labels 600", "OK the table of spot check 1", "At most 1 in 20 of the unchecked cases", "2 of 8 members lie",
-               "0 % of 200 m1 0.", "0 % of 200 m2", "they give the same sample and table here", "an average over all draws", "the signed table", "averaging the eight scores",
-               "7. The group also keeps a block list", "203.0.113.9 listed reported by m2 m5 m6", "bank.example not listed reported by m0 m1",
-               "ads.example not listed", "credimus demo --all")
-    assert "\n8. " not in said, said
+               "m0, m1 keep opposing verdicts", "OK a report by m0", "observation flip 500", "signed vector clock", "REFUSED forged-lie.cert", "credimus demo --all")
+    assert "\n5. " not in said, said
 
 
 def check_error_rates(said, kept):
@@ -155,7 +174,7 @@ def check_firewall(said):
 
 def check_interrupted():
     """While the group starts, and while it runs. With --all, the demo can't end before the signal comes."""
-    for words, number in (("1. Eight members", signal.SIGTERM), ("5. The group draws", signal.SIGINT)):
+    for words, number in (("1. Real sensors", signal.SIGTERM), ("6. The group draws", signal.SIGINT)):
         demo = Demo("--all")
         demo.read_until(words)
         if "draws" in words:
@@ -166,7 +185,7 @@ def check_interrupted():
 
 def check_interrupted_while_a_command_waits():
     """Without a quorum, the spot check would wait for ten minutes."""
-    demo = Demo()
+    demo = Demo("--all")
     demo.read_until("$ credimus spot-check")
     for member in demo.note_members()[-3:]:
         os.kill(member, signal.SIGSTOP)
@@ -177,7 +196,7 @@ def check_interrupted_while_a_command_waits():
 def check_killed():
     """The kernel ends the members, the stopped ones too. The directory stays: nobody is left to remove it."""
     demo = Demo("--all")
-    demo.read_until("5. The group draws")
+    demo.read_until("6. The group draws")
     demo.pause_two()
     demo.process.kill()
     demo.process.communicate(timeout=SECONDS)
@@ -222,6 +241,11 @@ def check_whole_story_kept():
         said = Demo("--all", "--keep", kept).end(0)
         check_error_rates(said, kept)
         check_firewall(said)
+        check_said(said,
+                   "5. The same group labels 600", "OK the table of spot check 1", "At most 1 in 20 of the unchecked cases", "2 of 8 members lie",
+                   "0 % of 200 m1 0.", "0 % of 200 m2", "they give the same sample and table here", "an average over all draws", "the signed table", "averaging the eight scores",
+                   "8. The group also keeps a block list", "203.0.113.9 listed reported by m2 m5 m6", "bank.example not listed reported by m0 m1",
+                   "ads.example not listed")
         check_said(said, "REFUSED forged-digits.cert: its rows are not", "198.51.100.77 listed reported by m2 m3 m4 m5 m6 m7; objections from m0 m1", "198.51.100.77 203.0.113.9 login-harbor.example",
                    "REFUSED shortened.cert", "$ credimus report alone/m0 192.0.2.91 1 reported", "$ credimus unban alone/m0 192.0.2.91",
                    "decided: malicious", "allows for any 2 of the 8 members", "PROVEN m0", "from 1 to 0",
@@ -244,7 +268,7 @@ def check_web():
     refused("--base-port", str(port), expect=1, words="are in use")
     with urllib.request.urlopen(address, timeout=WATCHDOG_S) as page:
         assert page.status == 200 and b"<html" in page.read()
-    assert "/list.cert --genesis" in demo.said, "the short story leaves the list's certificate too"
+    assert "/office.cert --genesis" in demo.said, "the short story leaves a verdict's certificate"
     try_commands(demo.said)
     demo.pause_two()
     demo.process.send_signal(signal.SIGINT)

@@ -24,7 +24,7 @@ enum { ROOM_BYTES = 64, PORT_LAST = 60000, FTW_DESCRIPTORS = 8, SERVE_MS = 1000,
 
 static const struct option_spec options[] = {
     {"all", NULL,
-     "go on with more steps: forgeries, a firewall, loud lies, a member that is caught, a partition and a number", 0},
+     "go on with more steps: a spot check, a block list and its firewall, forgeries, a partition and a number", 0},
     {"web", NULL, "keep the members running until Ctrl-C, so you can open their web page", 0},
     {"keep", "DIR", "create the group in this directory and keep it (default: a temporary one)", 0},
     {"base-port", "P", "use ports P to P + 8 and P + 1000 to P + 1008 (default: the first free range)", 0},

@@ -12,6 +12,7 @@
 #include "cmd/command.h"
 #include "cmd/try/processes.h"
 #include "home/config.h"
+#include "text/text.h"
 
 /* The slots of processes. The first ones are the members of the group. */
 enum {
@@ -26,12 +27,14 @@ enum {
 /* The first members lie. */
 enum { DEMO_LIARS = 2, DEMO_ARGUMENTS_MAX = 10 };
 
-#define DEMO_JURY "digits"
+#define DEMO_OFFICE "office"
+#define DEMO_JURY   "digits"
 
 /* What the chapters leave in the demo's directory. */
 #define DEMO_OWNER_FOLDER    "alone"
 #define DEMO_OWNER_MEMBER    "alone/m0"
 #define DEMO_FOLLOWER_FOLDER "state"
+#define DEMO_EARNED          "office.cert"
 #define DEMO_DIGITS          "digits.cert"
 #define DEMO_LIST            "list.cert"
 #define DEMO_VERDICT         "verdict.cert"
@@ -57,6 +60,7 @@ struct demo {
     struct client *clients[DEMO_SERVERS]; /* NULL until they are needed */
     char question[QUESTION_TEXT_BYTES];   /* the one that the chapter is about */
     char first_question[QUESTION_TEXT_BYTES];
+    uint32_t minutes;               /* how many the office has reported on */
     uint32_t coins;                 /* how many have been asked about */
     uint32_t teller;                /* the member that reports on it next */
     const struct demo_host *host;   /* during its chapter */
@@ -78,6 +82,10 @@ int demo_start_group(struct demo *demo);
 void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFIG_PATH_BYTES]);
 /* Into the demo's directory. */
 int demo_write_file(struct demo *demo, const char *name, struct slice bytes);
+/* The same, and frees the text. */
+int demo_write_text(struct demo *demo, const char *name, struct text *text);
+/* A quorum proposes the topic with these options, which end with NULL. */
+int demo_adopt(struct demo *demo, const char *topic, const char *const options[DEMO_ARGUMENTS_MAX]);
 /* Flips bits in the base64 of a certificate's line, such as "\nitem ", `offset` bytes after `mark` begins. False if there is no such byte. */
 bool demo_forge(struct reply *certificate, const char *line, const char *mark, size_t offset, uint8_t bits);
 void demo_close_clients(struct demo *demo);
@@ -122,6 +130,8 @@ void demo_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* --- the story (demo_story.c), and its chapters --- */
 
 int demo_tell(struct demo *demo);
+/* demo_office.c */
+int demo_tell_office(struct demo *demo);
 /* demo_models.c */
 int demo_tell_ballots(struct demo *demo);
 int demo_tell_spot_check(struct demo *demo);

@@ -1,4 +1,4 @@
-/* The demo's first chapters: twelve questions about coins, on which two members lie. They show the attack that adding up evidence invites,
+/* The demo's twelve questions about coins, on which two members lie. They show the attack that adding up evidence invites,
  * how liars lose their weight, and the proof of one report.
  *
  * Invariant: all evidence is fixed, and every question waits for all members, so each run has the same verdicts and weights. */
@@ -106,10 +106,9 @@ static int coin_explain(struct demo *demo, const json_t *belief) {
 int demo_tell_coin(struct demo *demo) {
     json_t *belief = NULL;
     demo_say(
-        "Each member is a process with its own key. Which side does a coin favour? Six report 100 flips each. "
+        "Which side does a coin favour? Six report 100 flips each. "
         "m0 and m1 each make up 1,000 reports that lean 3 %% to tails. Credimus adds up each member's evidence, and leaves out the extremes:");
-    int code = demo_start_group(demo);
-    if (code == COMMAND_DONE) code = coin_decide(demo, &belief);
+    int code = coin_decide(demo, &belief);
     memcpy(demo->first_question, demo->question, sizeof demo->question);
     if (code == COMMAND_DONE)
         code = demo_run_unseen(demo, COMMAND_DONE,

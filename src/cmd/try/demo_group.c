@@ -18,6 +18,7 @@
 #include "home/keys.h"
 #include "ledger/backup.h"
 #include "ledger/ledger.h"
+#include "quorum/quorum.h"
 #include "wire/terms.h"
 
 /* Only guards against hangs; a loaded machine may be slow. */
@@ -40,6 +41,27 @@ int demo_write_file(struct demo *demo, const char *name, struct slice bytes) {
     char path[CONFIG_PATH_BYTES];
     MUST(config_path(demo->directory, name, path, sizeof path));
     return output_write(demo->invocation, path, bytes);
+}
+
+int demo_write_text(struct demo *demo, const char *name, struct text *text) {
+    CHECK(!text->failed);
+    int code = demo_write_file(demo, name, slice_of(text->data, text->bytes));
+    text_free(text);
+    return code;
+}
+
+int demo_adopt(struct demo *demo, const char *topic, const char *const options[DEMO_ARGUMENTS_MAX]) {
+    enum { FIRST_OPTION = 4 };
+    char member[16];
+    const char *words[DEMO_ARGUMENTS_MAX] = {"topic", "propose", member, topic};
+    CHECK(options[DEMO_ARGUMENTS_MAX - FIRST_OPTION] == NULL);
+    for (size_t i = FIRST_OPTION; i < DEMO_ARGUMENTS_MAX; i++) words[i] = options[i - FIRST_OPTION];
+    int code = COMMAND_DONE;
+    for (uint32_t i = 0; i < quorum_size(DEMO_MEMBERS, demo->genesis.threshold) && code == COMMAND_DONE; i++) {
+        (void)snprintf(member, sizeof member, "m%u", i);
+        code = demo_run_unseen(demo, COMMAND_DONE, words);
+    }
+    return code;
 }
 
 bool demo_forge(struct reply *certificate, const char *line, const char *mark, size_t offset, uint8_t bits) {

@@ -8,7 +8,6 @@
 #include "base/check.h"
 #include "cmd/try/demo_digits.h"
 #include "home/keys.h"
-#include "quorum/quorum.h"
 
 #define MODELS_CHECKER "m2"
 #define MODELS_TRUTH   "truth.csv"
@@ -22,13 +21,6 @@ enum { MODELS_READER = 3, MODELS_NAME_BYTES = 16, MODELS_TABLE_BYTES = 64 * DIGI
 
 /* The ballots. */
 
-static int models_write_text(struct demo *demo, const char *name, struct text *text) {
-    CHECK(!text->failed);
-    int code = demo_write_file(demo, name, slice_of(text->data, text->bytes));
-    text_free(text);
-    return code;
-}
-
 static bool models_all_know_jury(struct demo *demo) {
     bool all = true;
     for (uint32_t i = 0; i < DEMO_MEMBERS && all; i++) {
@@ -40,19 +32,13 @@ static bool models_all_know_jury(struct demo *demo) {
 }
 
 static int models_adopt_jury(struct demo *demo) {
-    char member[MODELS_NAME_BYTES];
     struct text classes = {0};
     for (uint32_t c = 0; c < DIGITS_CLASSES; c++)
         text_format(&classes, "%s%s", c == 0 ? "--hypotheses=" : ",", digits_names[c]);
     text_put(&classes, "", 1);
     CHECK(!classes.failed);
-    int code = COMMAND_DONE;
-    for (uint32_t i = 0; i < quorum_size(DEMO_MEMBERS, demo->genesis.threshold) && code == COMMAND_DONE; i++) {
-        (void)snprintf(member, sizeof member, "m%u", i);
-        code = demo_run_unseen(demo, COMMAND_DONE,
-                               DEMO_WORDS("topic", "propose", member, DEMO_JURY, "--kind=jury", "--one-in=20",
-                                          "--checkers", MODELS_CHECKER, classes.data));
-    }
+    int code = demo_adopt(demo, DEMO_JURY,
+                          DEMO_WORDS("--kind=jury", "--one-in=20", "--checkers", MODELS_CHECKER, classes.data));
     text_free(&classes);
     return code == COMMAND_DONE ? demo_wait(demo, "all members know the jury", models_all_know_jury) : code;
 }
@@ -63,7 +49,7 @@ static int models_import(struct demo *demo, const struct demo_digit *digits, uin
     (void)snprintf(member, sizeof member, "m%u", place);
     (void)snprintf(file, sizeof file, "m%u.csv", place);
     digits_put_scores(&text, digits, place);
-    int code = models_write_text(demo, file, &text);
+    int code = demo_write_text(demo, file, &text);
     if (code != COMMAND_DONE) return code;
     const char *const words[DEMO_ARGUMENTS_MAX] = {"import", member, file, "--topic", DEMO_JURY, "--ack", "final"};
     if (place == DEMO_MEMBERS - 1) demo_print_command(demo, words);
@@ -77,7 +63,7 @@ int demo_tell_ballots(struct demo *demo) {
     struct demo_digit *digits = digits_load();
     struct text truth = {0};
     digits_put_truth(&truth, digits);
-    int code = models_write_text(demo, MODELS_TRUTH, &truth);
+    int code = demo_write_text(demo, MODELS_TRUTH, &truth);
     if (code == COMMAND_DONE) code = models_adopt_jury(demo);
     for (uint32_t i = 0; i < DEMO_MEMBERS && code == COMMAND_DONE; i++) code = models_import(demo, digits, i);
     free(digits);
