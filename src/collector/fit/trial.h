@@ -12,7 +12,7 @@
  * one. */
 enum { TRIAL_CASES_MIN = 30, TRIAL_RARER_MIN = 5 };
 /* Folds share most of their fitted cases, so their count varies a little more than the bound allows for. Keeping the worst
- * of a few shuffles makes up for that (docs/trust/evaluation.md, "The bound"). */
+ * of a few shuffles makes up for that (src/testing/lab/README.md, "The bound"). */
 enum { TRIAL_FOLDS = 5, TRIAL_SHUFFLES = 3 };
 /* Claims are sorted into tenths from 50 % on; the first takes those below as well. */
 enum { TRIAL_BANDS = 5 };

@@ -1,5 +1,5 @@
 /* Converts between decimal text and integer multiples of 10^-scale, in any locale. Only decimal_round rounds: otherwise a
- * value too fine for the scale is refused (docs/trust/belief.md 1). */
+ * value too fine for the scale is refused (docs/trust/belief.md, "Questions and evidence"). */
 #ifndef BASE_DECIMAL_H
 #define BASE_DECIMAL_H
 

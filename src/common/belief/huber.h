@@ -1,4 +1,4 @@
-/* Huber: the weighted Huber location with a declared cap, as an exact rational (docs/trust/belief.md, "The estimator").
+/* Huber: the weighted Huber location with a declared cap, as an exact rational (src/common/belief/README.md, "The estimator").
  *
  * For values x_i with weights w_i and a cap c > 0, T solves
  *

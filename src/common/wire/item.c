@@ -1,4 +1,4 @@
-/* Items: encode, decode, check (docs/clients/formats.md; the rules of belief.md 1 that need no state).
+/* Items: encode, decode, check (docs/clients/formats.md; the rules of belief.md, "Questions and evidence" that need no state).
  *
  * Invariant: items_check accepts a body only when every item is valid and would be encoded to the very same bytes. It
  * is the hot path of a member: one pass, an item on the stack, hashes two at a time. */

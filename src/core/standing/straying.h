@@ -1,5 +1,5 @@
 /* A broken station spoils no round, since its reading is outvoted, but it uses up one of the faults that the group can
- * bear. This detector finds it (docs/trust/belief.md, "Detectors").
+ * bear. This detector finds it (src/core/standing/README.md, "Detectors").
  *
  * A reading misses its round if it is more than the tolerance outside the round's range. That range holds the value of the
  * honest members alone, so liars can't make a reading miss that is within the tolerance of that. For each series

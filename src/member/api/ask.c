@@ -1,4 +1,4 @@
-/* Parses questions from JSON (docs/trust/belief.md 1), with the defaults of belief/question.h; or takes them encoded. */
+/* Parses questions from JSON (docs/trust/belief.md, "Questions and evidence"), with the defaults of belief/question.h; or takes them encoded. */
 #include "api/form.h"
 
 #include "api/number.h"

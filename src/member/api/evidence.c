@@ -1,4 +1,4 @@
-/* Evidence as JSON: tell, retract, close (docs/trust/belief.md 1), and lists of them. */
+/* Evidence as JSON: tell, retract, close (docs/trust/belief.md, "Questions and evidence"), and lists of them. */
 #include "api/form.h"
 
 #include <inttypes.h>

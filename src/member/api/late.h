@@ -1,4 +1,4 @@
-/* Explains why evidence does not count (docs/trust/belief.md 1 and 3). */
+/* Explains why evidence does not count (docs/trust/belief.md, "Questions and evidence" and "Decision"). */
 #ifndef API_LATE_H
 #define API_LATE_H
 

@@ -1,4 +1,4 @@
-/* Converts clients' numbers, probabilities and times to the integers in items (docs/trust/belief.md 1).
+/* Converts clients' numbers, probabilities and times to the integers in items (docs/trust/belief.md, "Questions and evidence").
  *
  * Invariant: an amount is read exactly or refused. Only a probability is rounded unasked, to the nearest quantum
  * of its log-odds. */

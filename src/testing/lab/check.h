@@ -1,4 +1,4 @@
-/* Measures the guarantees under attack and compares each with its bound (docs/trust/evaluation.md, "The attack lab"). */
+/* Measures the guarantees under attack and compares each with its bound (docs/trust/evaluation.md, "Asked questions"). */
 #ifndef LAB_CHECK_H
 #define LAB_CHECK_H
 

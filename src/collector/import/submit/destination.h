@@ -6,7 +6,7 @@
 #include "import/importer.h"
 #include "import/weigh/model.h"
 
-/* Members' sources often overlap, but with a higher rho few questions would be decided (docs/trust/belief.md, "Mode pool").
+/* Members' sources often overlap, but with a higher rho few questions would be decided (src/common/belief/README.md, "Mode pool").
  * Addresses change hands within months, and what a feed still lists is renewed in time. */
 enum { WISH_RHO_THOUSANDTHS = 200, WISH_LIFETIME_S = 180 * 86400 };
 

@@ -1,5 +1,5 @@
 /* Models: how likely each kind of report is under each hypothesis, P(report | hypothesis), and what a report is worth
- * by that: log-likelihoods in quanta (credimus-model(5), docs/trust/belief.md 1).
+ * by that: log-likelihoods in quanta (credimus-model(5), docs/trust/belief.md, "Questions and evidence").
  *
  * Probabilities are read exactly, as counts of 1e-18; logarithms are taken in integers (reader/field/logarithm.h). So the
  * same file and the same model give the same bytes on every machine.
@@ -7,7 +7,7 @@
  * Repetition: n reports of one kind, by one source, on one subject count as
  *     E(n) = n / (1 + (n - 1) * rho)
  * of them, with rho the share in which repeated reports of one source are the same: the design effect, as between
- * members in docs/trust/belief.md 1. E(n) stays below 1 / rho however often something is repeated. The report whose counts
+ * members in docs/trust/belief.md, "Questions and evidence". E(n) stays below 1 / rho however often something is repeated. The report whose counts
  * come after `before` others is worth E(before + count) - E(before): each keeps an observation of its own, and the
  * sum over a file is exactly the capped total. The logarithm is rounded to a quantum before it is multiplied, so the total
  * is within (E + 1) / 2 quanta of what real numbers would give. */

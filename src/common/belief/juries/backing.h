@@ -1,6 +1,6 @@
 /* Terms can ask for so few members that liars meet them alone. So from RULES_ONE_VERDICT on, a round's outcome also needs
  * backing, whatever the terms: more members than a minority (quorum_minority) have reported, and more than that many have
- * said the outcome themselves. At least one of those is honest (docs/trust/belief.md, "Backing").
+ * said the outcome themselves. At least one of those is honest (src/common/belief/README.md, "Backing").
  *
  * Arrays are by place, and members without weight don't count. */
 #ifndef BELIEF_BACKING_H

@@ -1,4 +1,4 @@
-/* The value of one round of a series (docs/trust/belief.md, "Series"): the Huber location of the members' readings, with a cap of
+/* The value of one round of a series (src/common/belief/README.md, "Series"): the Huber location of the members' readings, with a cap of
  * half the tolerance.
  *
  * Its intervals hold every value that the readings give without those of any m members. So with at most m liars among

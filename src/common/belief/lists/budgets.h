@@ -1,6 +1,6 @@
 /* One report can make every consumer's list longer: an exception cuts a **hole** into a listed cover, and a report inside other
  * members' covers gives a **resting** entry. From RULES_BUDGETS on, an entry that a minority's reports bring about is charged to
- * one of those members, in the lines that it can cost a consumer (docs/trust/belief.md, "Budgets").
+ * one of those members, in the lines that it can cost a consumer (src/common/belief/README.md, "Budgets").
  *
  * Invariants: a member's exceptions are counted from its own reports alone, so nobody else can mute its covers. And whatever
  * others report, it keeps a share of resting entries under each member's covers. */

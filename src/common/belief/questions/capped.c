@@ -1,5 +1,5 @@
 /* The capped pool: each member's evidence against a hypothesis is limited to the cap, then summed
- * (docs/trust/belief.md, "Mode pool").
+ * (src/common/belief/README.md, "Mode pool").
  *
  * p_ij = min(max(l_i) - l_ij, cap) is member i's penalty for hypothesis j, and a_i is its largest penalty. Then
  *

@@ -1,5 +1,5 @@
 /* Fuses the reports on one observation into a robust location, bounds how far coalitions of each size could move it,
- * and sums over the observations that count (docs/trust/belief.md, "Mode panel").
+ * and sums over the observations that count (src/common/belief/README.md, "Mode panel").
  *
  * Invariant: panel_subtract exactly undoes panel_add, in any order. If observations can stop counting, bounds are
  * therefore exact sums and unbounded coalitions are counted separately. Otherwise an unbounded sum stays

@@ -1,5 +1,5 @@
 /* Panel: members report on the same observation; each observation is fused once, when it seals, and distinct
- * observations add up (docs/trust/belief.md, "Mode panel").
+ * observations add up (src/common/belief/README.md, "Mode panel").
  *
  * Invariants: an observation is open, sealed or void, and leaves `open` once; only open or kept ones hold reports; open
  * ones are listed in the order in which their windows end, which is the order in which they began, because all

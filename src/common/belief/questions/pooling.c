@@ -1,5 +1,5 @@
 /* Pools: each member's items add up to its total. Under rules 1, the totals are fused by a robust location times the
- * effective number of members (docs/trust/belief.md, "Mode pool").
+ * effective number of members (src/common/belief/README.md, "Mode pool").
  *
  * Invariants: totals[m] is the sum of m's live items and never passes TOTAL_LIMIT_QUANTA; live[m] counts them. With a
  * cap beyond the spread, equal weights and rho = 0 the result is the plain sum of all totals, to the last digit: T is

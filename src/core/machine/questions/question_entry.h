@@ -1,4 +1,4 @@
-/* A question's entry in the state, and how items change it (docs/trust/protocol.md 5, docs/trust/belief.md 1, 3). The same code
+/* A question's entry in the state, and how items change it (docs/trust/protocol.md 5, docs/trust/belief.md, "Questions and evidence" and "Decision"). The same code
  * serves the agreed state and previews; `struct setting` says which.
  *
  * Invariants: a refused item changes neither evidence nor belief. A question takes evidence until it ends; then its

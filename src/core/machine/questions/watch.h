@@ -1,4 +1,4 @@
-/* Turns each sealed observation into input for the detectors (docs/trust/belief.md, "Detectors"): the location without each
+/* Turns each sealed observation into input for the detectors (src/core/standing/README.md, "Detectors"): the location without each
  * reporter, who reported after seeing whom, and who stayed silent although its lane advanced.
  *
  * The input depends only on executed batches, so all members agree on it. */

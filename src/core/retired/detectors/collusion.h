@@ -1,4 +1,4 @@
-/* Detects members whose residuals move together (docs/trust/belief.md, "Detectors").
+/* Detects members whose residuals move together (src/core/retired/README.md, "Detectors").
  *
  * Each report yields its leave-one-out residual for one hypothesis. With two hypotheses that is the top one, which
  * the other mirrors. With more, panels alternate between the top and each rival in turn, so a push for one rival

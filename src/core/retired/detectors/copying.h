@@ -1,4 +1,4 @@
-/* Detects members who repeat reports they have seen (docs/trust/belief.md, "Detectors").
+/* Detects members who repeat reports they have seen (src/core/retired/README.md, "Detectors").
  *
  * A report is a repeat if its author had provably seen another member report the same vector. sealed_report.copied,
  * from the lane's deps, also covers equal contents, so the vectors are compared again here. If evidence has few

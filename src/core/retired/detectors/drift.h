@@ -1,4 +1,4 @@
-/* Detects members who push in one direction over a long time (docs/trust/belief.md, "Detectors").
+/* Detects members who push in one direction over a long time (src/core/retired/README.md, "Detectors").
  *
  * A two-sided CUSUM (Page 1954) of residuals in two frames: per hypothesis, which shows a constant push, and relative
  * to the outcome, which shows members that always oppose it. In each frame there are two scales, with reference

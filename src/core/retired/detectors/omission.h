@@ -1,4 +1,4 @@
-/* Detects members who skip panels while their lane stays active (docs/trust/belief.md, "Detectors").
+/* Detects members who skip panels while their lane stays active (src/core/retired/README.md, "Detectors").
  *
  * A CUSUM of missed panels
  *

@@ -1,4 +1,4 @@
-/* The detectors' input: the reports on one sealed panel observation (docs/trust/belief.md, "Detectors").
+/* The detectors' input: the reports on one sealed panel observation (src/core/retired/README.md, "Detectors").
  *
  * It depends only on the log, so all members agree on it. The machine builds it when an observation is sealed;
  * detectors keep only running sums. */

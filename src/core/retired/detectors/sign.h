@@ -1,4 +1,4 @@
-/* Detects members whose residuals, however small, nearly always have the same sign (docs/trust/belief.md, "Detectors").
+/* Detects members whose residuals, however small, nearly always have the same sign (src/core/retired/README.md, "Detectors").
  *
  * A member that copies the group and adds a little escapes drift, but its residuals all have one sign. A CUSUM of
  * signs finds such runs, even with occasional breaks:

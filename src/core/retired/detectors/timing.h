@@ -1,4 +1,4 @@
-/* Detects members that report together unusually often (docs/trust/belief.md, "Detectors").
+/* Detects members that report together unusually often (src/core/retired/README.md, "Detectors").
  *
  * A report's value is its rank in the panel, from -1 (first) to 1 (last), with ties sharing their mean rank. Ranks
  * remove panel-wide effects, such as a slow day, which would make habitually late members look like accomplices. Each
