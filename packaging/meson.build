@@ -63,6 +63,7 @@ foreach file : ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', '
   'src/core/replica/README.md', 'src/core/machine/README.md', 'src/core/README.md', 'src/README.md',
   'src/common/belief/README.md', 'src/common/wire/README.md', 'src/member/README.md', 'src/member/abci/README.md',
   'src/core/standing/README.md', 'src/collector/README.md', 'src/host/README.md',
+  'src/common/conformal/README.md', 'src/verify/README.md',
   'src/testing/lab/README.md',
   'src/testing/sim/README.md', 'tests/README.md', 'bench/README.md', 'packaging/README.md']
   install_data('..' / file, install_dir: doc_dir / fs.parent(file), install_tag: 'doc')
