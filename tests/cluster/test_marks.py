@@ -60,7 +60,7 @@ def after_the_move_an_unchanged_feed_brings_its_covers(user: Importer) -> None:
     user.run(*feed, pages=1, items=0)
     user.run(*feed, pages=0)
     for member in user.cluster.members[:3]:
-        assert "without rules 6 refuses" in user.cluster.run("member", "propose", member.directory, "rules", "6")
+        assert "can't be undone" in user.cluster.run("member", "propose", member.directory, "rules", "6")
     user.cluster.wait_until(lambda: all(m.status()["rules"] == 6 for m in user.cluster.members), "rules 6")
     user.cluster.wait_until(lambda: user.member.get("/v1/topics/threats").get("covers"), "their first block")
     user.run(*feed, items=3, uncovered=0, public_suffixes=1, huge_networks=1)
