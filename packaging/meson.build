@@ -68,8 +68,3 @@ foreach file : ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', '
   'src/testing/sim/README.md', 'tests/README.md', 'bench/README.md', 'packaging/README.md']
   install_data('..' / file, install_dir: doc_dir / fs.parent(file), install_tag: 'doc')
 endforeach
-# The places at which earlier releases have these two.
-foreach room : ['agreement', 'calibration']
-  install_symlink('README.md', pointing_to: '..' / 'core' / room / 'README.md', install_dir: doc_dir / 'src' / room,
-    install_tag: 'doc')
-endforeach
