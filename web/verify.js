@@ -358,7 +358,6 @@ function checkBelief(belief) {
   return { subject: null, standing: null, number: null, terms: null, support: null, topic: null, disputed: 0n, ...about, ...belief };
 }
 
-/** In the form that the API gives it, without names. The totals ascend, and those of silent members are left out. */
 /** The prior and the sum of all totals, against the likeliest. A record has the mean of `averaged` totals. @param {bigint[]} mean @param {bigint[]} prior @param {number} averaged */
 export function textbookSum(mean, prior, averaged) {
   const sums = mean.map((odds, i) => prior[i] + BigInt(averaged) * (odds - prior[i]));
@@ -366,6 +365,7 @@ export function textbookSum(mean, prior, averaged) {
   return sums.map((sum) => Math.max(Number(sum - most), -(2 ** 61)));
 }
 
+/** In the form that the API gives it, without names. The totals ascend, and those of silent members are left out. */
 function readPromise({ mode, terms, standing, family, topic, status, hypotheses, top }, field) {
   insist(terms && !standing && !family && !topic, 'a question of this kind has no promise');
   insist(['cap', 'rho', 'minMargin', 'minSupport', 'windowUs', 'trackRecord', 'compat'].every((name) => !terms[name]), 'the terms do not suit a promise');
