@@ -122,6 +122,7 @@ class Belief(Struct, frozen=True):
         promise: How rarely a verdict is wrong, with the members' totals. Like `textbook`, None unless the mode is
             "median" or "independent".
         reason: Why a question in a topic of questions is undecided. Such a question has no probabilities either.
+        lacked: For a question that has ended undecided, the lost weight that kept reports from counting.
     """
 
     question: str
@@ -154,6 +155,7 @@ class Belief(Struct, frozen=True):
     jury: Jury | None = None
     lacks: tuple[Lack, ...] = ()
     reason: Reason | None = None
+    lacked: tuple[Lack, ...] = ()
 
     @property
     def probabilities(self) -> dict[str, float]:
@@ -168,7 +170,7 @@ class Belief(Struct, frozen=True):
             return explain_case(self.outcome, self.jury.odds, self.jury.one_in, self.status == "open")
         why = why_open(self.probabilities, self.promise, self.terms.decide_at if self.terms else None)
         why += IF_INDEPENDENT * any(it.enough_if_independent for it in self.lacks)
-        why += "".join(f" {it.detail}." for it in self.lacks if it.what == "weight")
+        why += "".join(f" {it.detail}." for it in self.lacks + self.lacked if it.what == "weight")
         return explain(self.outcome, self.hypotheses, self.promise, self.textbook, why)
 
 

@@ -70,6 +70,7 @@ def one_askers_count_is_a_trouble_only_there(group: Cluster, old: str) -> None:
     assert report(group, [ended := ask(first, "ended")], LIAR_DECIDES) == "open"
     first.post("/v1/close?ack=final", {"question": ended})
     assert "Not enough evidence: m3 has lost weight" in group.run("show", first.directory, ended)
+    assert (first.show(ended)["lacks"], [it["what"] for it in first.show(ended)["lacked"]]) == ([], ["weight"])
     assert report(group, [old], LIAR_DECIDES) == "decided"
 
 

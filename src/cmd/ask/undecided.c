@@ -5,9 +5,9 @@
 
 bool undecided_print(FILE *out, const json_t *belief) {
     char text[256];
-    const json_t *lacks = json_object_get(belief, "lacks");
-    if (json_array_size(lacks) == 0) return false;
     const bool has_ended = strcmp(reply_text(belief, "status", ""), "undecided") == 0;
+    const json_t *lacks = json_object_get(belief, has_ended ? "lacked" : "lacks");
+    if (json_array_size(lacks) == 0) return false;
     const json_t *missing = NULL;
     for (size_t i = 0; i < json_array_size(lacks); i++) {
         if (missing == NULL) missing = json_object_get(json_array_get(lacks, i), "missing");

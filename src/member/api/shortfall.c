@@ -189,9 +189,11 @@ void shortfall_put(struct text *text, const struct machine_question *question, c
                    const struct record_belief *belief) {
     struct promise promise;
     text_put_text(text, ", \"lacks\": [");
-    if (belief->status == QUESTION_OPEN && question->evidence != NULL)
+    if (belief->status == QUESTION_OPEN && question->evidence != NULL) {
         shortfall_put_all(text, question, machine, belief);
-    else if (belief->status == QUESTION_UNDECIDED && record_promise(belief, &promise))
+    } else if (belief->status == QUESTION_UNDECIDED && record_promise(belief, &promise)) {
+        text_put_text(text, "], \"lacked\": [");
         (void)shortfall_put_weight(text, question, machine, belief, &promise);
+    }
     text_put_text(text, "]");
 }
