@@ -74,6 +74,8 @@ static const char *const rules_changes[RULES_NEWEST + 1] = {
         "a member that keeps opposing verdicts is named, and loses its weight on new default questions; canaries and the detectors of panels no longer lower a weight there; a new spot check is \"kept\" only on enough cases with odds, and outlasts its checker's new key; a successor skips the cases that wait for one",
     [13] =
         "topics can be of the kind question, and earn their verdicts from a checker's answers; the group takes no new panels and families, and forgets what their detectors have found; an asked question says when it has ended; a new spot check withholds verdicts that are mostly wrong, or hide a class",
+    [14] =
+        "in topics of questions, several checkers can vote on the answers, which everybody can list; verdicts stake credit, and a record keeps its counts; new topics can have --period and --stations",
 };
 
 void rules_print_move(const json_t *group, json_int_t rules) {

@@ -7,7 +7,7 @@
  *   (retired/calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
- * - Rules 5 to 13: the features named below.
+ * - Rules 5 to 14: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays for ever, in functions named
  * after it, since a member executes its stored blocks again. */
@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 13 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 14 };
 
 /* The oldest release that runs beside this one, and the newest rules that it knows. */
 #define OLDEST_PEER_RELEASE "0.9.0"
@@ -91,6 +91,9 @@ enum {
     RULES_ALIGNED_QUESTIONS = 13, /* in a snapshot, runs of questions begin a chunk */
     RULES_END_TIMES = 13,         /* the record of an asked question says when it has ended */
     RULES_WITHHOLDING = 13,       /* a spot check withholds verdicts that are mostly wrong, or hide a class */
+
+    RULES_STAKES = 14,       /* answers are votes and are logged, verdicts stake credit, and questions can have a period */
+    RULES_OLDEST_FIRST = 14, /* the questions that a block seals come out in the order of their periods and beginnings */
 };
 
 /* Whether this release supports them. */

@@ -6,7 +6,7 @@ wire_lib = static_library('wire',
   'juries/ballot_box.c', 'juries/checkers.c', 'juries/docket.c', 'juries/group_check.c', 'juries/jury_link.c', 'juries/roll_call.c',
   'juries/round.c',
   'lists/cover.c', 'lists/delta.c', 'lists/nearest.c',
-  'questions/calibrated.c', 'questions/promise.c', 'questions/track_record.c', 'questions/track_words.c',
+  'questions/calibrated.c', 'questions/period.c', 'questions/promise.c', 'questions/track_record.c', 'questions/track_words.c',
   include_directories: wing_includes,
   dependencies: [base_dep, crypto_dep, codec_dep, quorum_dep])
 wire_dep = declare_dependency(link_with: wire_lib, include_directories: wing_includes,
