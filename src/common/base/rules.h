@@ -94,6 +94,8 @@ enum {
 
     RULES_STAKES = 14,       /* answers are votes and are logged, verdicts stake credit, and questions can have a period */
     RULES_OLDEST_FIRST = 14, /* the questions that a block seals come out in the order of their periods and beginnings */
+
+    RULES_HONEST_RANGE = 14, /* the value of a series' round lies within the honest readings */
 };
 
 /* Whether this release supports them. */
