@@ -301,6 +301,56 @@ def the_column_of_truth_is_the_answers(folder: Path) -> None:
     assert result(folder, both.name, "--column", "truth=was")[1]["answers"] == 300
 
 
+def timed(folder: Path, heading: str, *rows: Sequence[object], order: int = 1) -> list[Path]:
+    """Four sensors and their answers. The rows are what stands before the numbers, or before the truth."""
+    table(folder / "truth.csv", f"{heading},truth", [(*row, "ab"[i % 2]) for i, row in enumerate(rows)][::-1])
+    reports = [(*row, -9 * (i % 2), -9 * (1 - i % 2)) for i, row in enumerate(rows)][::order]
+    return [table(folder / f"m{m}.csv", f"{heading},loglik_a,loglik_b", reports) for m in range(4)]
+
+
+MINUTES = [f"2026-03-02 {8 + i // 60:02}:{i % 60:02}:00" for i in range(120)]
+
+
+def no_time_is_dropped_without_a_word(folder: Path) -> None:
+    for heading, rows, advice in (
+        ("time", [[t] for t in MINUTES], "--column subject=time"),
+        ("logged", [[t] for t in MINUTES], "--column subject=logged"),
+        (",time", list(enumerate(MINUTES)), "--column subject=time"),
+        ("id,timestamp", list(enumerate(MINUTES)), "--column subject=timestamp"),
+        ("date,time", [t.split() for t in MINUTES], "--column subject=date --column subject=time"),
+        ("datetime,machineID", [(t, m) for t in MINUTES[:60] for m in (1, 2)],
+         "--column subject=machineID --column subject=datetime"),
+    ):
+        files = timed(folder, heading, *rows)
+        assert f"add {advice}, and else --column ignore=" in (said := refusal(folder, *files)), said
+        outcomes = result(folder, *files, *advice.split())[0]
+        assert [row["truth"] for row in outcomes] == ["a", "b"] * 60, heading
+    named = timed(folder, "subject,time", *enumerate(MINUTES))
+    assert result(folder, *named)[1]["answers"] == 120
+    assert "--timezone has no effect" in refusal(folder, *named, "--timezone", "+01:00")
+
+
+def times_that_cannot_be_joined_are_named(folder: Path) -> None:
+    assert "newest row comes first" in refusal(folder, *timed(folder, "subject", *zip(MINUTES), order=-1))
+    files = timed(folder, "subject", *zip(MINUTES))
+    table(folder / "truth.csv", "start,end,truth", [(MINUTES[i], MINUTES[i + 9], "a") for i in range(0, 120, 10)])
+    for options in ((), ("--column", "subject=start")):
+        assert "like intervals" in (said := refusal(folder, *files, *options)) and "subject=" not in said, said
+    files[3].write_text(files[3].read_text().replace(":00,", ":07,"))
+    assert "m3.csv shares no question" in refusal(folder, *files)
+    log = table(folder / "log.csv", "subject,humidity,temperature", [(t, 60.5, 39.5) for t in MINUTES])
+    assert "backtest --readings" in refusal(folder, log)
+
+
+def a_flag_is_no_hypothesis(folder: Path) -> None:
+    sensor = table(folder / "m.csv", "subject,loglik_ok,loglik_fault", [(f"q{i}", 0, -5) for i in range(50)])
+    for flags in ("01", ("0.0", "1.0"), ("False", "True"), ("no", "yes")):
+        table(folder / "truth.csv", "subject,label", [(f"q{i}", flags[i % 5 == 0]) for i in range(50)])
+        assert "--map" in (said := refusal(folder, sensor)), said
+        truths = [row["truth"] for row in result(folder, sensor, "--map", "1=fault")[0]]
+        assert truths == ["fault", "ok", "ok", "ok", "ok"] * 10, flags
+
+
 def an_inverted_sensor_shows_in_its_reputation(folder: Path) -> None:
     files = save(folder, sure(400))
     files[2].write_text(files[2].read_text().replace("loglik_a,loglik_b", "loglik_b,loglik_a"))
@@ -387,6 +437,9 @@ TESTS = [
     bad_answers_are_named,
     the_advice_for_answers_without_a_header_works,
     the_column_of_truth_is_the_answers,
+    no_time_is_dropped_without_a_word,
+    times_that_cannot_be_joined_are_named,
+    a_flag_is_no_hypothesis,
     an_inverted_sensor_shows_in_its_reputation,
     no_output_replaces_an_input,
     names_stay_text,

@@ -107,6 +107,10 @@ def units_are_not_dropped(desk: Desk) -> None:
 
 
 def quantities_stay_apart(desk: Desk) -> None:
+    influx = f"table,_time,_value,_field\n0,{DAY}T06:00:05Z,86,humidity\n1,{DAY}T06:00:09Z,3,air\n"
+    both = desk.obey(influx, "one of several quantities", "--column subject", "--column", "value=_value")
+    assert [(subject.split("/")[0], value) for subject, _, value in both] == [("humidity", 86), ("air", 3)], both
+    desk.refusal(influx, "--only", "--column", "value=_value", "--subject", "temperature")
     assert desk.obey(CHANNELS, "no subject", "--") == [("humidity", "06:00", 86), ("air", "06:00", 3)]
     assert desk.obey(CHANNELS.replace("00Z,h", "01Z,h"), "another quantity", "--only", *AIR) == TWO_HOURS[:1]
     desk.refusal(CHANNELS, "--only channel=VALUE (of: humidity, air)", "--subject", "temperature")

@@ -143,6 +143,14 @@ def check_importing(cluster: Cluster) -> None:
     assert "1 reported on before" in said and "reports that differ" in said, said
 
 
+def check_verbose_pipe(cluster: Cluster) -> None:
+    line = [cluster.binary, "import", cluster.members[0].directory, "-", *TOPIC]
+    with subprocess.Popen(line, stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as station:
+        assert station.stdin is not None and station.stderr is not None
+        print('plant/pump1 {"subject": "v", "loglik": {"worn": 0, "sound": -3}}', file=station.stdin, flush=True)
+        assert station.wait(60) == 1 and "without -v" in station.stderr.read()
+
+
 def check_answering(cluster: Cluster) -> None:
     answer = "answer", cluster.members[0].directory, *TOPIC
     for arguments in [], ["q0"], ["q0", "worn", "--due"], ["--due", "--correct"], ["", "worn"]:
@@ -277,6 +285,7 @@ with Cluster(4) as group:
         check_proposing,
         check_telling,
         check_importing,
+        check_verbose_pipe,
         check_answering,
         check_long_file,
         check_showing,

@@ -155,7 +155,7 @@ static enum status logbook_take_answer(void *context, const struct track_row *ro
     if (row->truth == TRACK_ROW_STRANGER)
         return blame_line(
             ret_blame, row->line, STATUS_UNKNOWN_HYPOTHESIS,
-            "the answer \"%.*s\" is none of the hypotheses; --map WORD=HYPOTHESIS renames it, and \"?\" says that nobody knows. In one file of several sensors, call the columns SENSOR:HYPOTHESIS",
+            "the answer \"%.*s\" is none of the hypotheses; --map WORD=HYPOTHESIS renames it, --map WORD=skip passes over it, and \"?\" says that nobody knows. In one file of several sensors, call the columns SENSOR:HYPOTHESIS",
             (int)num_min_size(row->written.bytes, HYPOTHESIS_BYTES_MAX), (const char *)row->written.data);
     work->ended = entry != NULL ? entry->value : 0;
     work->strays += entry == NULL;
@@ -311,6 +311,27 @@ static enum status logbook_order(struct importer *importer, struct logbook_work 
     return STATUS_OK;
 }
 
+/* Whether another sensor has any of this one's questions. */
+static bool logbook_is_joined(const struct logbook_work *work, uint32_t sensor) {
+    for (size_t place = 0; place < work->logbook->questions; place++) {
+        if (*logbook_report(work, sensor, place) == BACKTEST_SILENT) continue;
+        for (uint32_t other = 0; other < work->logbook->count; other++)
+            if (other != sensor && *logbook_report(work, other, place) != BACKTEST_SILENT) return true;
+    }
+    return false;
+}
+
+/* A clock that is seconds off, or another spelling of the same times, makes a sensor's questions all its own. */
+static enum status logbook_check_joins(struct importer *importer, const struct logbook_work *work) {
+    for (uint32_t m = 0; m < work->logbook->count && work->logbook->count > 1; m++)
+        if (!logbook_is_joined(work, m))
+            return importer_fail(
+                importer, STATUS_CONFLICT,
+                "%s shares no question with another sensor. Subjects are compared letter by letter, so round and spell their times alike; " UPLOAD_RAW_READINGS,
+                work->logbook->names[m]);
+    return STATUS_OK;
+}
+
 /* Files. */
 
 static enum status logbook_find_hypotheses(struct importer *importer, const struct input *first,
@@ -335,7 +356,7 @@ static enum status logbook_find_hypotheses(struct importer *importer, const stru
                              TRACK_HYPOTHESES_MAX);
     return importer_fail(
         importer, STATUS_MISSING,
-        "%s needs a column of log-likelihoods for each of %d to %d hypotheses, called like \"loglik_empty\"; or name them with --hypotheses",
+        "%s needs a column of log-likelihoods for each of %d to %d hypotheses, called like \"loglik_empty\"; or name them with --hypotheses; " UPLOAD_RAW_READINGS,
         first->name, HYPOTHESES_MIN, TRACK_HYPOTHESES_MAX);
 }
 
@@ -371,9 +392,10 @@ static enum status logbook_read_answers(struct importer *importer, struct input 
     TRY(logbook_check_length(importer, work, input));
     while (answered < logbook->questions && logbook->truths[answered] == CREDIMUS_NO_ANSWER) answered++;
     if (answered == logbook->questions)
-        return importer_fail(importer, STATUS_MISSING,
-                             "%s answers none of the sensors' questions; its subjects must be exactly theirs",
-                             input->name);
+        return importer_fail(
+            importer, STATUS_MISSING,
+            "%s answers none of the sensors' questions; its subjects must be exactly theirs; " UPLOAD_ANSWERS_BY_TIME,
+            input->name);
     for (uint32_t h = 0; h < work->each && work->are_unmarked; h++)
         if (memchr(logbook->truths, (int)h, logbook->questions) == NULL)
             return importer_fail(
@@ -418,6 +440,7 @@ static enum status logbook_read_all(struct importer *importer, const char *const
         TRY(logbook_read_reports(importer, &inputs[i % 2], &file));
     }
     account_groups_print(file.accounts, importer);
+    TRY(logbook_check_joins(importer, work));
     rules->count = rules_count;
     receiver.take = logbook_take_answers;
     file.take = logbook_take_answer;

@@ -59,8 +59,9 @@ static enum status evidence_refuse_lack(const struct evidence_file *file, struct
     for (uint32_t i = 0; i < row->record->count; i++)
         if (row->roles[i] == COLUMN_REMARK) (void)names_add(&names, row->record->columns[i].name);
     if (file->reading->is_tracked && file->reading->wants_answers)
-        return blame_line(ret_blame, row->record->line, STATUS_MISSING,
-                          "no column has the answers; call it \"truth\", or add --column truth=NAME");
+        return blame_line(
+            ret_blame, row->record->line, STATUS_MISSING,
+            "no column has the answers; call it \"truth\", or add --column truth=NAME; " UPLOAD_ANSWERS_BY_TIME);
     TRY(layout_check_unnamed(row, ret_blame));
     bool is_evidence = row->has[COLUMN_OBSERVATION] || row->has[COLUMN_QUESTION] || row->record->form != NULL ||
                        file->reading->topic != NULL;
@@ -265,6 +266,11 @@ static enum status evidence_take_row(void *context, const struct named_row *reco
     if (layouts_list_labels(reading->layouts)) row_list_labels(&file->row, reading);
     if (file->refusal != STATUS_OK) return STATUS_OK;
     bool is_bare = !evidence_has_amount(file), is_among_others = file->reading->topic != NULL || record->form != NULL;
+    if (is_bare && record->form != NULL && upload_takes_logliks(reading))
+        return blame_line(
+            ret_blame, record->line, STATUS_CONFLICT,
+            "%s give no log-likelihoods; send plain JSON, as mosquitto_sub does without -v; " UPLOAD_RAW_READINGS,
+            record->form);
     /* Devices send other messages too. */
     if (is_bare && is_among_others) {
         reading->notes.rows++;

@@ -144,6 +144,21 @@ static bool jury_is_verdict(const struct evidence_row *row, uint32_t column) {
            scan_is(row->record->values[column - 1], "decided undecided");
 }
 
+/* Under the hypotheses "ok" and "fault", a flag's 1 could be either. So only its own name, or a rule, makes a flag a hypothesis. */
+static enum status jury_check_flag(const struct row_work *work, uint32_t column, uint32_t truth) {
+    const struct guide *guide = work->reading->guide;
+    const struct cell cell = row_cell_at(work, column);
+    const int flag = meaning_truth(cell.value);
+    if (flag < 0 || truth == PLAIN_NO_VOTE || meaning_truth(work->row->layout.names[truth]) == flag ||
+        guide_map(guide, cell.column, cell.value).data != cell.value.data ||
+        vote_mapped(work->row->terms.hypotheses, guide, cell.column) != PLAIN_NO_VOTE)
+        return STATUS_OK;
+    (void)advice_refuse(work->blame, &cell, STATUS_CONFLICT,
+                        "is no hypothesis; say what 1 and true stand for, with ");
+    advice_map(work->blame, (struct column){0}, slice_of_text("1"), "HYPOTHESIS");
+    return STATUS_CONFLICT;
+}
+
 /* A checker's answer need not be a class, so its receiver gets the word too. */
 static enum status jury_put_written(struct row_work *work, struct prediction *prediction, struct upload *upload) {
     const struct evidence_row *row = work->row;
@@ -158,6 +173,7 @@ static enum status jury_put_written(struct row_work *work, struct prediction *pr
     const enum status status = row_read_label(work, column, &prediction->truth);
     if (row->layout.is_exact) TRY(status);
     if (status != STATUS_OK) prediction->truth = PLAIN_NO_VOTE;
+    if (work->reading->is_tracked) TRY(jury_check_flag(work, column, prediction->truth));
     prediction->written_truth = scan_trim(row->record->values[column]);
     if (work->reading->is_tracked)
         prediction->written_truth =

@@ -230,6 +230,21 @@ static enum status strays_check_name(const struct row_work *work, const struct c
     return strays_advise_quantity(work, true);
 }
 
+/* A heading such as InfluxDB's "_value" names no quantity, so a column of words beside it may. */
+static enum status strays_check_heading(const struct row_work *work, const struct cell *cell) {
+    const struct evidence_row *row = work->row;
+    if (cell->value.bytes == 0 || work->spread == LAYOUT_NONE || row->has[COLUMN_SUBJECT] ||
+        survey_is_numeric(row->surveyed[row->strays.quantity]) ||
+        choices_name(&work->reading->guide->choices, cell->column))
+        return STATUS_OK;
+    struct slice heading = row->record->names[work->spread];
+    if (!scan_prefix(&heading, "_") || !row_knows(NULL, heading)) return STATUS_OK;
+    (void)advice_refuse(work->blame, cell, STATUS_CONFLICT,
+                        "may name one of several quantities; for a series of each, add ");
+    advice_column(work->blame, COLUMN_SUBJECT, cell->column);
+    return advice_remedy(work->blame, cell, strays_advise_quantity(work, false), NULL);
+}
+
 /* Trailing zeros after the point don't make another value. */
 static uint32_t strays_digest(const char *value) {
     struct slice digits = slice_of_text(value);
@@ -247,6 +262,7 @@ enum status row_check_stray_quantity(const struct row_work *work, const struct p
     uint8_t room[STRAYS_KEY_BYTES];
     struct dictionary_entry *entry;
     TRY(strays_check_name(work, &stray));
+    TRY(strays_check_heading(work, &stray));
     if (!work->is_dated) return STATUS_OK;
     struct writer writer = writer_of(room, sizeof room);
     writer_put(&writer, &plain->at_us, sizeof plain->at_us);

@@ -45,6 +45,11 @@ struct plain_row {
 /* Even a judge who has no doubts is seldom right more often than this. */
 #define UPLOAD_CERTAIN_DEFAULT "0.9"
 
+/* Where the files go that are no log-likelihoods, or no answers by subject. Each is a clause. */
+#define UPLOAD_RAW_READINGS "raw readings go to `credimus station`, or to `credimus backtest --readings`"
+#define UPLOAD_ANSWERS_BY_TIME                                                                                       \
+    "answers by time, intervals and events take a topic with --period, or `credimus backtest --readings`"
+
 /* How to read a file, and how it was read. */
 struct upload_reading {
     const char *question; /* for lines that name none; may be NULL */

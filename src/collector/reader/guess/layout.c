@@ -50,6 +50,7 @@ static enum status layout_find_subject(struct evidence_row *row, const struct up
                                        struct blame *ret_blame) {
     enum subject_claim best = SUBJECT_NONE;
     uint32_t found = 0, rivals = 0;
+    if (reading->is_tracked) TRY(layout_check_times(row, reading, ret_blame));
     if (row->has[COLUMN_SUBJECT] || row->has[COLUMN_OBSERVATION] || reading->subject != NULL ||
         (reading->topic == NULL && row->has[COLUMN_TIME]))
         return STATUS_OK;
@@ -265,7 +266,7 @@ static enum status layout_find_logliks(struct evidence_row *row, const struct up
     const char *name = (const char *)row->layout.names[missing].data;
     return blame_line(
         ret_blame, row->record->line, STATUS_MISSING,
-        "no column has the log-likelihoods of \"%.60s\"; each hypothesis needs a column of numbers, called like \"loglik_%.60s\"",
+        "no column has the log-likelihoods of \"%.60s\"; each hypothesis needs a column of numbers, called like \"loglik_%.60s\"; " UPLOAD_RAW_READINGS,
         name, name);
 }
 
@@ -310,9 +311,10 @@ static enum status layout_scale_logliks(struct evidence_row *row, enum score_sca
                          "these numbers look like likelihoods; if they are, give their logarithms, and else add --scores logarithms")
                    : STATUS_OK;
     const char *likely = seen == SCALE_PERCENTAGES ? "percentages" : "probabilities";
-    return blame_line(ret_blame, row->record->line, STATUS_CONFLICT,
-                      "these numbers look like %s; if they are, add --scores %s, and else --scores logarithms",
-                      likely, likely);
+    return blame_line(
+        ret_blame, row->record->line, STATUS_CONFLICT,
+        "these numbers look like %s; if they are, add --scores %s, and else --scores logarithms; " UPLOAD_RAW_READINGS,
+        likely, likely);
 }
 
 static enum status layout_find_all(struct evidence_row *row, const struct upload_reading *reading,

@@ -27,6 +27,9 @@ enum status layout_find_scores(struct evidence_row *row, const struct guide *gui
 /* layout_labels.c: the judges' labels, the known answer, and the number that stands beside a label or in its place. */
 enum status layout_find_labels(struct evidence_row *row, const struct upload_reading *reading,
                                struct blame *ret_blame) MUST_USE;
+/* layout_times.c: for a topic of questions, before a subject is guessed. */
+enum status layout_check_times(const struct evidence_row *row, const struct upload_reading *reading,
+                               struct blame *ret_blame) MUST_USE;
 /* layout_check.c: the last check. */
 enum status layout_check(struct evidence_row *row, const struct upload_reading *reading,
                          struct blame *ret_blame) MUST_USE;

@@ -127,8 +127,12 @@ static void survey_add_cell(struct survey_column *column, const struct guide *gu
     column->numbers +=
         (is_score && value.data == written.data) ||
         ((value.data[0] < 'A' || value.data[0] > 'z' || (value.data[0] | 0x20) == 'i') && survey_is_number(value));
-    column->times += column->filled < GUESSED_CELLS && scan_has(value, ":") &&
-                     moment_in_style(value, (struct moment_style){.doubts_only_slashes = true}, &us) == STATUS_OK;
+    if (column->filled < GUESSED_CELLS && scan_has(value, ":") &&
+        moment_in_style(value, (struct moment_style){.doubts_only_slashes = true}, &us) == STATUS_OK) {
+        column->rises += column->times > 0 && us > column->last_us;
+        column->falls += column->times++ > 0 && us < column->last_us;
+        column->last_us = us;
+    }
     column->indicators += column->filled++ < GUESSED_CELLS && typed_guess(value, &subject);
     if (is_score || !survey_add_list(column, value)) survey_add_word(column, value);
 }
@@ -386,9 +390,12 @@ void survey_find_quantities(struct evidence_row *row) {
     }
 }
 
+bool survey_holds_times(const struct survey_column *column) {
+    return column->times > 0 && (column->times == column->filled || column->times == GUESSED_CELLS);
+}
+
 static bool survey_is_time(const struct survey_column *column) {
-    return column->role == COLUMN_REMARK && column->times > 0 &&
-           (column->times == column->filled || column->times == GUESSED_CELLS);
+    return column->role == COLUMN_REMARK && survey_holds_times(column);
 }
 
 void survey_find_time(struct evidence_row *row) {

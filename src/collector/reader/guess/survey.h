@@ -16,7 +16,9 @@ struct survey_column {
     uint32_t filled;
     uint32_t numbers;
     uint32_t indicators;
-    uint32_t times; /* among its first cells */
+    uint32_t times;        /* among its first cells */
+    uint32_t rises, falls; /* of those times, each from the one before */
+    uint64_t last_us;
     uint32_t lists;
     struct dictionary words; /* the first distinct values, and how often each came */
     uint32_t counted;        /* all those together */
@@ -65,6 +67,8 @@ void survey_free(struct survey *survey);
 /* An empty one if the survey has not met it. `place` is where it probably is. */
 const struct survey_column *survey_column_of(const struct survey *survey, struct column column, uint32_t place);
 
+/* Whether its first cells are all times with a clock. */
+bool survey_holds_times(const struct survey_column *column);
 static inline bool survey_is_numeric(const struct survey_column *column) {
     return column->scores > 0 && 2 * column->scores >= column->filled;
 }
