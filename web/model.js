@@ -186,7 +186,7 @@ export const readMembers = object({
   }),
 });
 
-export const readRole = object({ role: maybe(oneOf('list', 'own', 'report,list', 'report,own', 'read', 'write', 'admin')) });
+export const readRole = object({ role: maybe(oneOf('list', 'own', 'report,list', 'report,own', 'read', 'station', 'write', 'admin')) });
 
 export const readWritten = object({
   ack: text, seq: count, duplicate: isTrue, warning: maybe(text), refusals: maybe(listOf(object({ detail: text }))),

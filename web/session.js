@@ -5,7 +5,7 @@ import { want } from './group.js';
 import { readRole } from './model.js';
 import { readJson, tryToken, useToken } from './net.js';
 
-/** @type {{role: 'list' | 'read' | 'write' | 'admin' | null}} */
+/** @type {{role: 'list' | 'read' | 'station' | 'write' | 'admin' | null}} */
 export const session = { role: null };
 
 // Counts sign-ins and sign-outs, so that a late answer about the previous token is ignored.

@@ -23,7 +23,7 @@ OPEN = {"/healthz", "/readyz", "/v1/problems/{error}", "/", "/web/{file}"}
 FOR_LISTS = {"/v1/topics/{topic}/list", "/v1/topics/{topic}/certificate", "/v1/genesis", "/v1/handovers/{epoch}",
              "/v1/successors", "/v1/token", "/v1/invitation"}
 READS_WITH_A_BODY = {"/v1/lookup", "/v1/topics/{topic}/lookup", "/v1/topics/{topic}/reports"}
-FOR_WRITERS = {"/v1/questions", "/v1/evidence", "/v1/retract", "/v1/close", "/v1/hosts/{host}/retract",
+FOR_WRITERS = {"/v1/questions", "/v1/retract", "/v1/close", "/v1/hosts/{host}/retract",
                "/v1/topics/{topic}/sources", "/v1/topics/{topic}/unblocks", "/v1/topics/{topic}/spot-checks",
                "/v1/topics/{topic}/spot-checks/{check}/answers", "/v1/topics/{topic}/spot-checks/{check}/abandon",
                "/v1/topics/{topic}/answers"}
@@ -53,12 +53,15 @@ def needed_for(method: str, path: str) -> str | None:
         return None if path in OPEN else "list" if path in FOR_LISTS else "read"
     if path in READS_WITH_A_BODY or path.startswith("/taxii2/"):
         return "read"
-    if path == "/v1/hosts/{host}":
-        return "enrol"
+    if path in ("/v1/hosts/{host}", "/v1/evidence"):
+        return "station" if path == "/v1/evidence" else "enrol"
     return "report" if path in FOR_HOSTS else "write" if path in FOR_WRITERS else "admin"
 
 
 def may(role: str, needed: str) -> bool:
+    if needed == "station":
+        return role in ("station", "write", "admin")
+    role = "read" if role == "station" else role
     if "enrol" in (role, needed):
         return role == "admin" or (role == "enrol" and needed in ("list", "own", "enrol"))
     role = role.replace("report,own", "report,list,own")
@@ -137,7 +140,7 @@ def every_route_admits_exactly_its_callers(cluster: Cluster) -> None:
                      for token, role in callers.items() for headers in (REMOTE, {}) if not is_public]
             cases += [(token, headers, needed and 401) for token in (expired, revoked) for headers in (REMOTE, {})]
             cases += [(None, REMOTE, strangers), ("0" * 64, REMOTE, 401 if route == "/v1/token" else strangers),
-                      (None, {}, 401 if needed in ("report", "enrol", "write", "admin") else None)]
+                      (None, {}, 401 if needed in ("report", "enrol", "station", "write", "admin") else None)]
             if route == "/v1/check-in":  # a higher role is no host
                 cases = [(token, headers, wanted or (None if callers.get(token) == "report,own" else 403))
                          for token, headers, wanted in cases]
@@ -336,7 +339,8 @@ def a_limited_token_reaches_only_its_topics(cluster: Cluster) -> None:
     ours, theirs = (member.get(f"/v1/topics/{topic}/lookup?subject={subject}.example")["subjects"][0]["question"]
                     for topic, subject in (("other", "ours"), ("inner", "listed")))
     member.show(theirs)  # so that it is cached
-    tokens = {role: add(cluster, f"only-{role}", role, "--topics", "other") for role in ("read", "write")}
+    tokens = {role: add(cluster, f"only-{role}", role, "--topics", "other") for role in ("read", "station", "write")}
+    assert "needs --topics" in cluster.run("token", "add", member.directory, "any", "--role", "station", expect=2)
     for (method, route), (role, token) in itertools.product(all_routes(), tokens.items()):
         if not (needed := needed_for(method, route)):
             continue

@@ -84,7 +84,7 @@ enum {
 };
 
 static const struct option_spec token_add_options[] = {
-    {"role", "list|own|read|report|report,list|report,own|enrol|write|admin", "what it may do; required", 0},
+    {"role", "list|own|read|report|report,list|report,own|enrol|station|write|admin", "what it may do; required", 0},
     {"expires", "TIME", "when it stops working, like 90d or 2027-01-01T00:00:00Z (default: never)", 0},
     {"topics", "A,B", "for any role but admin: only these topics (default: any, but " TOPIC_THREATS " for report)",
      0},
@@ -124,7 +124,9 @@ static int token_take_scope(const struct invocation *invocation, struct api_toke
         (!token_has_marking(token) && option_given(invocation, OPTION_TLP)))
         return command_misuse(
             invocation,
-            "--topics and --tlp need --role list; read, report and write take only --topics, and admin sees everything");
+            "--topics and --tlp need --role list; read, report, station and write take only --topics, and admin sees everything");
+    if (token->role == ROLE_STATION && rest == NULL)
+        return command_misuse(invocation, "the role station needs --topics, the topics that it reports to");
     int code = option_word(invocation, OPTION_TLP, marking_names, marking_names[MARKING_GREEN], &marking);
     while (code == COMMAND_DONE && marking_names[token->marking] != marking) token->marking++;
     while (code == COMMAND_DONE && rest != NULL) {
@@ -171,7 +173,8 @@ static int token_take_options(const struct invocation *invocation, struct api_to
             TOKEN_NAME_BYTES_MAX - 1);
     *token = (struct api_token){.role = ROLE_LIST, .created_us = command_wall_us()};
     (void)snprintf(token->name, sizeof token->name, "%s", name);
-    if (role == NULL) return command_misuse(invocation, "missing option: --role list, read, report, write or admin");
+    if (role == NULL)
+        return command_misuse(invocation, "missing option: --role list, read, report, station, write or admin");
     if (!token_take_role(role, token)) return option_word(invocation, OPTION_ROLE, role_names, NULL, &role);
     int code = token_take_expiry(invocation, token);
     if (code == COMMAND_DONE) code = token_take_bounds(invocation, token);

@@ -72,7 +72,7 @@ static const char *token_file_take_token(json_t *json, struct api_token *token, 
     token->is_enrolled = line != NULL;
     if (line != NULL && bytes_from_hex(slice_of_text(line), token->enrolled_by, TOKEN_LINE_BYTES) != STATUS_OK)
         return "enrolled_by";
-    if (topics == NULL) return token->role == ROLE_REPORT ? "topics" : NULL;
+    if (topics == NULL) return token->role == ROLE_REPORT || token->role == ROLE_STATION ? "topics" : NULL;
     return token->role != ROLE_ADMIN && config_take_topics(topics, &token->topics) && token->topics.count > 0
                ? NULL
                : "topics";

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const role_names[] = {"list", "own", "read", "report", "enrol", "write", "admin", NULL};
+const char *const role_names[] = {"list", "own", "read", "report", "enrol", "station", "write", "admin", NULL};
 const char *const role_files[ROLE_ADMIN + 1] = {
     [ROLE_READ] = "token-read", [ROLE_WRITE] = "token-write", [ROLE_ADMIN] = "token"};
 
@@ -24,6 +24,7 @@ bool token_take_role(const char *name, struct api_token *token) {
 bool token_may(const struct api_token *token, enum role needed) {
     if (needed == ROLE_ENROL) return token->role == ROLE_ENROL || token->role == ROLE_ADMIN;
     if (token->role == ROLE_ENROL) return needed <= ROLE_OWN;
+    if (token->role == ROLE_STATION) return needed <= ROLE_READ || needed == ROLE_STATION;
     if (token->role != ROLE_REPORT) return token->role >= needed;
     return needed == ROLE_REPORT || (needed == ROLE_LIST && token->has_list_too) ||
            (needed == ROLE_OWN && token->has_own_too);

@@ -5,10 +5,20 @@
 #include "base/limits.h"
 #include "wire/terms.h"
 
-/* What a caller may do. Each role includes those before it, except ROLE_REPORT, which includes none, and ROLE_ENROL, which
- * includes only ROLE_OWN and is included only in ROLE_ADMIN. Those after ROLE_READ write. */
-enum role { ROLE_NONE, ROLE_LIST, ROLE_OWN, ROLE_READ, ROLE_REPORT, ROLE_ENROL, ROLE_WRITE, ROLE_ADMIN };
-/* "list", "own", "read", "report", "enrol", "write", "admin", then NULL. */
+/* What a caller may do. Each role includes those before it, except ROLE_REPORT, which includes none, ROLE_ENROL, which
+ * includes only ROLE_OWN and is included only in ROLE_ADMIN, and ROLE_STATION, which includes only ROLE_READ. Those after ROLE_READ write. */
+enum role {
+    ROLE_NONE,
+    ROLE_LIST,
+    ROLE_OWN,
+    ROLE_READ,
+    ROLE_REPORT,
+    ROLE_ENROL,
+    ROLE_STATION,
+    ROLE_WRITE,
+    ROLE_ADMIN
+};
+/* "list", "own", "read", "report", "enrol", "station", "write", "admin", then NULL. */
 extern const char *const role_names[];
 static inline const char *role_name(enum role role) { return role_names[role - ROLE_LIST]; }
 /* The token files, whose names no named token may have; NULL for a role without one. */
@@ -47,7 +57,7 @@ struct api_token {
     uint64_t revoked_us;        /* 0: it is not */
     bool has_list_too;          /* of ROLE_REPORT */
     bool has_own_too;           /* likewise, and only with the former */
-    struct token_topics topics; /* none: any, which ROLE_REPORT never has and ROLE_ADMIN always */
+    struct token_topics topics; /* none: any, which ROLE_REPORT and ROLE_STATION never have, and ROLE_ADMIN always */
     /* Only for ROLE_LIST, ROLE_OWN, ROLE_REPORT and ROLE_ENROL. */
     enum marking marking; /* the strictest that it may see */
     struct token_bounds bounds;

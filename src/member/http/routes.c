@@ -23,7 +23,7 @@
 const struct route routes[] = {
     /* Writes. */
     {"POST", "/v1/questions", ROLE_WRITE, .handle = writes_handle_ask, .arguments = {ROUTE_ACK("committed")}},
-    {"POST", "/v1/evidence", ROLE_WRITE, .scope = SCOPE_SIFTED, .handle = writes_handle_tell, .worst_disk = HTTP_DISK_LOW,
+    {"POST", "/v1/evidence", ROLE_STATION, .scope = SCOPE_SIFTED, .handle = writes_handle_tell, .worst_disk = HTTP_DISK_LOW,
         .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC, ROUTE_DRY_RUN}},
     {"POST", "/v1/retract", ROLE_WRITE, .scope = SCOPE_SIFTED, .handle = writes_handle_retract, ROUTE_TAKES_BACK(HTTP_DISK_LOW),
         .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC, ROUTE_DRY_RUN}},

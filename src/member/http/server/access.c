@@ -85,13 +85,13 @@ static enum status access_rule_on_token(const struct request *request, const str
     if (request->caller.has_file)
         return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
                            "this is the %s token, but the request needs the %s token", role_name(token->role),
-                           role_name(needed == ROLE_REPORT  ? ROLE_WRITE
-                                     : needed == ROLE_ENROL ? ROLE_ADMIN
-                                                            : needed));
+                           role_name(needed == ROLE_REPORT || needed == ROLE_STATION ? ROLE_WRITE
+                                     : needed == ROLE_ENROL                          ? ROLE_ADMIN
+                                                                                     : needed));
     return refusal_say(
         ret_refusal, STATUS_NOT_ALLOWED, "the token \"%s\" has the role %s, but the request needs %s%s", token->name,
         token_role_name(token), role_name(needed),
-        token->role == ROLE_REPORT ? "; the role report is only for bans, and a station takes write" : "");
+        token->role == ROLE_REPORT ? "; the role report is only for bans, and a station takes the role station" : "");
 }
 
 static enum status access_rule(struct request *request, struct access_ruling *ruling, struct refusal *ret_refusal) {

@@ -67,7 +67,7 @@ const struct api_token *caller_identify(struct request *request) {
 static enum share_role caller_share_role(const struct request *request) {
     const struct route *route = request->route;
     if (request->is_answered || route->role == ROLE_NONE) return SHARE_GUEST;
-    if (route->role > ROLE_READ) return route->role < ROLE_WRITE ? SHARE_REPORT : SHARE_WRITE;
+    if (route->role > ROLE_READ) return route->role < ROLE_STATION ? SHARE_REPORT : SHARE_WRITE;
     if (route->is_stream) return SHARE_STREAM;
     if (!request->caller.is_for_lists) return SHARE_READ;
     return request->caller.name[0] != '\0' ? SHARE_LIST : SHARE_PUBLIC;
