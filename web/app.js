@@ -14,6 +14,7 @@ import { drawPinning, wirePinning } from './pinning.js';
 
 const POLL_MS = 2000;
 const LIVE_POLL_MS = 5000; // Some changes have no event.
+const SLOW_MS = 3000; // A member that has frozen keeps its connections open.
 const SETTLE_MS = 300;
 const SETTLE_MS_MAX = 1500;
 
@@ -53,7 +54,7 @@ const ROUTES = [
 /** @typedef {{view: View | null, made: Promise<View>, tab: string, isLoaded: boolean, isLoading: boolean, isStale: boolean}} Visit */
 /** @type {Visit} */
 let current;
-const connection = { isLive: true, failure: null, answeredMs: 0, tookMs: 0 };
+const connection = { isLive: true, isSlow: false, failure: null, answeredMs: 0, tookMs: 0 };
 let stream = new AbortController();
 let pollTimer = 0;
 let settleTimer = 0;
@@ -71,7 +72,15 @@ function draw() {
 /** @param {Visit} visit */
 async function load(visit) {
   const startMs = performance.now();
-  const results = await Promise.allSettled([loadGroup(), visit.made.then((view) => view.load?.())]);
+  const slowTimer = setTimeout(() => {
+    connection.isSlow = true;
+    draw();
+  }, SLOW_MS);
+  const status = loadGroup().finally(() => {
+    clearTimeout(slowTimer);
+    connection.isSlow = false;
+  });
+  const results = await Promise.allSettled([status, (group.status ? visit.made : status.then(() => visit.made)).then((view) => view.load?.())]);
   if (visit !== current) return;
   connection.tookMs = performance.now() - startMs;
   const hadFailed = connection.failure !== null;

@@ -1,6 +1,6 @@
 // Asking the group a question.
 import { folded, hint, html, render, theirs } from './dom.js';
-import { choice, choices, field, form, input, onlyIf, select } from './form.js';
+import { choice, choices, field, form, input, onlyIf, select, wholeInput } from './form.js';
 import { durationOf } from './format.js';
 import { group, isAccepted, nameOf, write } from './group.js';
 import { backToList } from './belief.js';
@@ -35,6 +35,7 @@ async function submitAsk(values) {
   const chosen = Object.fromEntries(Object.entries(options).filter(([, value]) => value));
   const { question, exists, ack, seq } = readAsked(await write('/v1/questions', { title, ...askAnswers(values), ...chosen }));
   const link = html('a', { href: `#/questions/${question}` }, 'Open it');
+  if (exists && !isAccepted({ ack, seq: Infinity })) return 'This question is already saved on this member. The group has not accepted it yet.';
   if (exists) return ['This question has already been asked. ', link];
   const isDone = () => isAccepted({ ack, seq: seq ?? Infinity });
   if (!isDone()) return { isDone, waiting: 'Your question is saved on this member. The group has not accepted it yet.', done: ['The group has accepted your question. ', link] };
@@ -63,9 +64,9 @@ const askOptions = (isBounded) => folded('More options',
   onlyIf('mode', 'pool|',
     choice({ type: 'checkbox', name: 'standing' }, 'Keep it open after a verdict', 'The verdict then follows new evidence.'),
     onlyIf('standing', 'on', field('Evidence expires after', select('lifetime', { 0: 'Never', ...PERIODS }))),
-    field('Required margin', input('margin', { type: 'number', min: 1, max: 256, placeholder: 'The group’s default' }),
+    field('Required margin', wholeInput('margin', { placeholder: 'The group’s default' }),
       'No verdict until it would take at least this many liars to change it.'),
-    field('Required support', input('support', { type: 'number', min: 1, max: 256, placeholder: 'None' }),
+    field('Required support', wholeInput('support', { placeholder: 'None' }),
       'With 3, a verdict must hold even if any two members’ reports are thrown out.')));
 
 /** @param {boolean} isBounded */

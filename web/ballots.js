@@ -27,7 +27,7 @@ function ballotsCard({ ballots, outcome, jury }) {
 
 /** @type {(question: Question, jury?: import('./jurors.js').Jury) => HTMLElement} */
 const caseCard = (question, jury) => card('belief', 'The jury’s answer', html('p', { class: 'headline' }, html('span', {}, answerOf(question))),
-  question.isOpen ? roundWait(question) : oddsNote(question.jury), immediateHint(jury), boundNote(question.jury, question.jury.members || group.members.length));
+  question.isOpen ? roundWait(question) : oddsNote(question.jury), immediateHint(jury), boundNote(question.jury, question.jury.members || group.status.heads));
 
 /** @param {Question} question */
 const trackedCards = (question) => [

@@ -10,10 +10,13 @@ import { figure, plural, timeOf } from './format.js';
 const PARTS = /** @type {const} */ (['wrong', 'right', 'undecided']);
 const FIRST_REPUTATION = 0.25;
 
-/** What was added between each two points. A correction can take counts back. @type {(record: TrackRecord, h: number) => Record<string, number>[]} */
-const stretchesOf = ({ history }, h) => history.map((point, i) => ({
-  from: history[i - 1]?.answers ?? 0, to: point.answers,
-  ...Object.fromEntries(PARTS.map((part) => [part, Math.max(0, point[part][h] - (history[i - 1]?.[part][h] ?? 0))])),
+/** A correction takes a question out of the earlier counts too. @type {(record: TrackRecord, i: number, part: typeof PARTS[number], h: number) => number} */
+const countAt = ({ history }, i, part, h) => (i < 0 ? 0 : Math.min(...history.slice(i).map((point) => point[part][h])));
+
+/** What was added between each two points. @type {(record: TrackRecord, h: number) => Record<string, number>[]} */
+const stretchesOf = (record, h) => record.history.map((point, i) => ({
+  from: record.history[i - 1]?.answers ?? 0, to: point.answers,
+  ...Object.fromEntries(PARTS.map((part) => [part, countAt(record, i, part, h) - countAt(record, i - 1, part, h)])),
 }));
 
 /** @type {(stretch: Record<string, number>, answers: number, most: number) => SVGElement} */

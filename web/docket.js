@@ -71,15 +71,17 @@ export function certifiedCases({ belief, table: { after, until, rows, oneIn, mem
   ];
 }
 
-/** A form's values are trimmed, so this reads the field itself. @param {string} name @param {string} noun */
+/** A form's values are trimmed, so this reads the field itself, and trims only what is not found. @param {string} name @param {string} noun */
 export function subjectForm(name, noun) {
   const subject = input('subject', { required: true, maxlength: 400 });
+  const find = (text) => readJson(`/v1/topics/${name}/question?subject=${encodeURIComponent(text)}`);
   const element = form('Find', async () => {
-    location.hash = `#/cases/${is.readQuestion(await readJson(`/v1/topics/${name}/question?subject=${encodeURIComponent(subject.value)}`)).question}`;
+    const found = await find(subject.value).catch((error) => (error.code === 404 && subject.value !== subject.value.trim() ? find(subject.value.trim()) : Promise.reject(error)));
+    location.hash = `#/cases/${is.readQuestion(found).question}`;
     return null;
   }, field(`A ${noun}’s exact subject`, subject));
   element.classList.add('inline');
-  return html('div', { class: 'card' }, element);
+  return html('div', { class: 'card sooner' }, element);
 }
 
 /** The rows of an early jury don't count its late ballots. @param {string} name @param {string} nouns @param {() => boolean} isEarly */

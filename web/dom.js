@@ -32,6 +32,9 @@ export const theirs = (text) => html('bdi', {}, text.replace(/[\u202d\u202e]/g, 
 /** @param {string[]} texts */
 export const theirList = (texts) => texts.map((text, i) => [i > 0 && ', ', theirs(text)]);
 
+/** A member's advice, with its commands as code. On its own machine, they find its directory by themselves. @param {string} text */
+export const remedyOf = (text) => text.replace(/ [A-Z]+_DIR\b/g, '').split('`').map((part, i) => (i % 2 ? html('code', {}, part) : theirs(part)));
+
 /** @param {Children} children */
 export const hint = (...children) => html('p', { class: 'hint' }, children);
 

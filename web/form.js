@@ -16,6 +16,9 @@ export function field(label, control, help) {
 /** @type {(name: string, attributes?: object) => HTMLInputElement} */
 export const input = (name, attributes) => html('input', { name, autocomplete: 'off', dir: 'auto', ...attributes });
 
+/** A field of the type "number" would drop the comma of "1,5". @type {(name: string, attributes?: object) => HTMLInputElement} */
+export const wholeInput = (name, attributes) => input(name, { inputmode: 'numeric', pattern: '\\s*[0-9]{1,3}\\s*', title: 'A whole number', ...attributes });
+
 /** @type {(name: string, labels: Record<string, string>, chosen?: string) => HTMLSelectElement} */
 export const select = (name, labels, chosen) => html('select', { name },
   Object.entries(labels).map(([value, label]) => html('option', { value, selected: value === chosen }, label)));

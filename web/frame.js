@@ -1,5 +1,5 @@
 // What surrounds every view: navigation, the state of the connection, and warnings about the group.
-import { button, byId, download, hint, html, render, theirs } from './dom.js';
+import { button, byId, download, hint, html, remedyOf, render, theirs } from './dom.js';
 import { plural, sentence, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
 import { openSignIn, session, signOut } from './session.js';
@@ -7,7 +7,7 @@ import { openPinning } from './pinning.js';
 import { trust } from './trust.js';
 
 /** @import { Child, Children } from './dom.js' */
-/** @typedef {{isLive: boolean, failure: (Error & {code?: number}) | null, answeredMs: number}} Connection */
+/** @typedef {{isLive: boolean, isSlow: boolean, failure: (Error & {code?: number}) | null, answeredMs: number}} Connection */
 
 const TROUBLES_SHOWN = 5;
 
@@ -15,9 +15,10 @@ const TROUBLES_SHOWN = 5;
 const notice = (tone, ...children) => html('p', { class: `notice ${tone}` }, children);
 
 /** @param {Connection} connection @returns {[tone: string, label: string]} */
-function lampOf({ failure, isLive, answeredMs }) {
+function lampOf({ failure, isLive, isSlow, answeredMs }) {
   if (failure) return failure.code === 401 ? ['', 'Locked'] : ['bad', failure.code === 0 ? 'Offline' : 'Error'];
   if (!answeredMs) return ['', 'Connecting'];
+  if (isSlow) return ['warn', 'No answer'];
   return isLive ? ['good', 'Live'] : ['warn', 'Polling'];
 }
 
@@ -28,12 +29,12 @@ function failureNotice({ failure, answeredMs }, isLoaded) {
     hint('This member requires an access token. Ask whoever runs it for one.'), button('Enter a token', openSignIn, { class: 'primary' }));
 }
 
-/** Those that the reader has opened or folded. On a phone they begin folded, or they would fill the screen. @type {Map<string, boolean>} */
+/** Those that the reader has opened or folded. On a phone they begin folded, or they would fill the screen, and so does the list of troubles. @type {Map<string, boolean>} */
 const unfolded = new Map();
 
 /** @type {(id: string, tone: string, title: string, ...children: Children) => HTMLElement} */
 const warning = (id, tone, title, ...children) => html('details', {
-  id, class: `notice ${tone}`, open: unfolded.get(id) ?? matchMedia('(width > 42rem)').matches,
+  id, class: `notice ${tone}`, open: unfolded.get(id) ?? (id !== 'health' && matchMedia('(width > 42rem)').matches),
 }, html('summary', { onclick: () => void unfolded.set(id, !byId(id).open) }, title), children);
 
 function thresholdNotice(link) {
@@ -49,8 +50,8 @@ function healthNotice(link) {
   const tone = { ok: 'good', warning: 'warn', critical: 'bad' }[verdict];
   if (troubles.length === 0) return html('p', { id: 'health', class: `lamp ${tone}` }, summary);
   const worstFirst = ['critical', 'warning', 'ok'].flatMap((level) => troubles.filter((trouble) => trouble.level === level));
-  return warning('health', tone, summary, html('ul', {}, worstFirst.slice(0, TROUBLES_SHOWN).map(({ detail, next }) =>
-    html('li', {}, theirs(detail), '. ', next && hint('For its operator: ', next)))), group.status.unreachable.length > 0 && html('p', {}, link));
+  return warning('health', tone, summary, html('ul', {}, worstFirst.slice(0, TROUBLES_SHOWN).map(({ detail, next }, i, all) =>
+    html('li', {}, theirs(detail), '. ', next && all.findIndex((one) => one.next === next) === i && hint('For its operator: ', remedyOf(next))))), group.status.unreachable.length > 0 && html('p', {}, link));
 }
 
 /** @param {string} tab */
@@ -63,7 +64,7 @@ function groupNotices(tab) {
       button('Trust settings', openPinning, { class: 'link' })),
     trust.fork && notice('bad', html('strong', {}, 'Keys of this group have signed two histories. '),
       button('Download the proof', () => download('history.fork', trust.fork), { class: 'link' })),
-    group.isCurrent && [thresholdNotice(link()), healthNotice(link())],
+    group.isCurrent && !group.isLimited && [thresholdNotice(link()), healthNotice(link())],
     awaited.length > 0 && !byId('awaited') && notice('open', html('strong', {}, plural(awaited.length, 'proposal waits', 'proposals wait')),
       ' for this member’s vote. ', html('a', { href: '#/' }, 'See what is proposed')),
   ];
@@ -74,7 +75,10 @@ export function drawFrame(connection, tab, isLoaded) {
   const { status } = group;
   const [tone, label] = lampOf(connection);
   const away = group.isCurrent && status?.unreachable.length;
-  for (const link of byId('tabs').children) link.setAttribute('aria-current', link.hash === tab ? 'page' : 'false');
+  for (const link of byId('tabs').children) {
+    link.setAttribute('aria-current', link.hash === tab ? 'page' : 'false');
+    link.hidden = group.isLimited && !['#/', '#/verify'].includes(link.hash);
+  }
   render(byId('away'), away > 0 && `${away} down`);
   render(byId('live'), html('span', { class: `lamp ${tone}` }, label));
   render(byId('account'), session.role ? button('Sign out', signOut) : button('Sign in', openSignIn));

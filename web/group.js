@@ -8,9 +8,10 @@ import { knowsRoster, loadTrust, trust } from './trust.js';
 const CHANGES_MAX = 50;
 const VERDICTS_MAX = 1000;
 
-/** `isCurrent` is false while the member does not answer. `writes` counts those of this page.
- *  @type {{isCurrent: boolean, writes: number, status: Status, health: ReturnType<typeof readHealth>, members: Member[], quorum: number, changes: {ms: number, about: string, says: string}[]}} */
-export const group = { isCurrent: false, writes: 0, status: null, health: null, members: [], quorum: 0, changes: [] };
+/** `isCurrent` is false while the member does not answer. `writes` counts those of this page. A token that `isLimited` to some
+ *  topics reads nothing about the members or their health.
+ *  @type {{isCurrent: boolean, isLimited: boolean, writes: number, status: Status, health: ReturnType<typeof readHealth>, members: Member[], quorum: number, changes: {ms: number, about: string, says: string}[]}} */
+export const group = { isCurrent: false, isLimited: false, writes: 0, status: null, health: null, members: [], quorum: 0, changes: [] };
 
 /** What outlives a view: how the list was left, and a certificate file to check. @type {{list: string, received: File | null}} */
 export const memory = { list: '#/questions', received: null };
@@ -59,12 +60,16 @@ export function logVerdict(now) {
   lastSeen.set(now.question, now);
 }
 
+const UNTOLD = { peers: [], lanes: [], unreachable: [], awaiting_vote: [], room: { used: 0, common: 0, members: [] }, threshold: '', base_threshold: '', apart: 0, provisional: 0 };
+
 export async function loadGroup() {
-  const [status, health, { members, quorum }] = await Promise.all([
-    readJson('/v1/status').then(readStatus), readJson('/v1/health').then(readHealth),
-    readAll('/v1/members', 'members').then(readMembers), trust.genesis ?? loadTrust()]);
-  if (group.status) logGroupChanges(status, members);
-  Object.assign(group, { status, health, members, quorum });
+  const [told] = await Promise.all([readJson('/v1/status'), trust.genesis ?? loadTrust()]);
+  const isLimited = told?.limited === true;
+  const status = readStatus(isLimited ? { ...UNTOLD, ...told } : told);
+  const [health, { members, quorum }] = isLimited ? [null, { members: [], quorum: 0 }]
+    : await Promise.all([readJson('/v1/health').then(readHealth), readAll('/v1/members', 'members').then(readMembers)]);
+  if (group.status && !isLimited && !group.isLimited) logGroupChanges(status, members);
+  Object.assign(group, { status, health, members, quorum, isLimited });
 }
 
 export const hasQuorum = () => group.members.length - group.status.unreachable.length >= group.quorum;

@@ -69,7 +69,7 @@ const hasMargin = ({ flip_margin: margin, list, promise }) => margin > 0 && !lis
 /** @param {Question} question */
 function listRow(question) {
   const { question: id, title, subject, lacks, list, status, promise, flip_margin: margin, in_vain: inVain } = question;
-  const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && (list ? `Reported by members: ${witnessCount(list)}.` : lackSentence(question, lacks[0])),
+  const notes = [question.topic && `In ${question.topic}`, subject && !title.includes(subject) && theirs(subject), lacks[0] && (list ? `Reported by members: ${witnessCount(list)}.` : lackSentence(question, lacks[0])),
     promise && status === 'decided' && promiseSentence(question), question.reason && `No verdict: ${REASON_TEXTS[question.reason]}.`,
     calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
   return html('li', { class: 'row' },

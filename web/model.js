@@ -161,7 +161,7 @@ export const readHistory = object({
 });
 
 export const readStatus = object({
-  member: count, name: text, chain: like(/^[0-9a-f]{64}$/), epoch: count, rules: count, height: count, final_height: count,
+  member: count, name: text, heads: count, chain: like(/^[0-9a-f]{64}$/), epoch: count, rules: count, height: count, final_height: count,
   peers: perMember({ heard_ms_ago: maybe(number), trouble: maybe(text) }),
   lanes: perMember({ seq: count, committed_seq: count, forked: isTrue, sealed: isTrue }), unreachable: perMember({}),
   room: object({ used: count, common: count, members: perMember({ held: count }) }),

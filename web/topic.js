@@ -2,7 +2,7 @@
 import { loadTopics, markingChip, proposalCard, topicTerms } from './adopted.js';
 import { certifiedEntries, checkList, requestedCard } from './certified.js';
 import { card, download, folded, hint, html, render } from './dom.js';
-import { choice, field, form, input, select } from './form.js';
+import { choice, field, form, select, wholeInput } from './form.js';
 import { group } from './group.js';
 import { growthCard } from './growth.js';
 import { Hosts } from './hosts.js';
@@ -29,7 +29,7 @@ const downloadCard = (name) => card('download', 'Block list', form('Download the
   download(`${name}.${values.format}`, await readBytes(`/v1/topics/${name}/list?${query}`));
   return ['A firewall can poll ', html('code', {}, `${location.origin}/v1/topics/${name}/list?${query}`)];
 }, field('Format', select('format', FORMATS), 'The file rests on this member’s word. To trust no member, use the certificate.'),
-folded('More options', field('Type', select('type', TYPES)), field('Required support', input('min_support', { type: 'number', min: 0, max: 256 })),
+folded('More options', field('Type', select('type', TYPES)), field('Required support', wholeInput('min_support')),
   choice({ type: 'checkbox', name: 'disputed', value: 'true' }, 'Include disputed entries'))));
 
 /** @param {string} name */

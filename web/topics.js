@@ -37,7 +37,7 @@ const topicCard = (topic, figures, ...children) => html('section', { class: 'car
     figures || facts({ Subjects: figure(topic.subjects) })), children);
 
 /** @type {(topic: Topic, jury?: Jury, cases?: Case[]) => HTMLElement} */
-const juryCard = (topic, jury, cases) => topicCard(topic, jury && juryFigures(jury), boundNote(topic.terms, group.members.length), jury && [immediateHint(jury), brokenNotice(jury), jurorWarnings(jury)],
+const juryCard = (topic, jury, cases) => topicCard(topic, jury && juryFigures(jury), boundNote(topic.terms, group.status.heads), jury && [immediateHint(jury), brokenNotice(jury), jurorWarnings(jury)],
   cases && [casesTable(cases), html('p', {}, html('a', { href: `#/juries/${topic.topic}` }, 'See its cases and members'))]);
 
 /** @type {(topic: Topic, record?: import('./record.js').TrackRecord) => HTMLElement} */
@@ -75,6 +75,15 @@ async function loadOverview(pulse, shown) {
   return { topics, proposals, asked, detailed, hosts, juries, cases, records };
 }
 
+/** All that a token for some topics may read here. */
+async function loadLimited() {
+  const { topics, proposals } = await loadTopics();
+  const tracked = topics.filter(({ kind }) => kind === 'question').slice(0, TOPICS_DETAILED);
+  const records = new Map(await Promise.all(tracked.map(async ({ topic }) => /** @type {const} */ ([topic, await loadRecord(topic)]))));
+  const asked = { questions: [], total: 0, matched: 0, counts: null };
+  return { topics, proposals, asked, detailed: new Map(), hosts: new Map(), juries: await loadJuries(), cases: new Map(), records };
+}
+
 /** @returns {import('./app.js').View} */
 export function topicsView() {
   /** @type {Awaited<ReturnType<typeof loadOverview>>} */
@@ -92,7 +101,7 @@ export function topicsView() {
     element: html('div', { class: 'stack' }, html('div', { class: 'spread intro' }, intro, search), cards),
     title: () => 'Topics',
     async load() {
-      shown = await loadOverview(pulse, shown);
+      shown = await (group.isLimited ? loadLimited() : loadOverview(pulse, shown));
     },
     draw() {
       // Every group has `threats`, but somebody has wanted each other topic.
@@ -103,7 +112,7 @@ export function topicsView() {
       if (first !== searched) search.replaceChildren(first && whyForm(first));
       searched = first;
       render(intro, html('h1', {}, 'What ', theirs(groupName()), ' believes'),
-        html('p', { class: 'soft' }, group.members.length > 1 ? `${group.members.length} members pool signed evidence and agree on one answer.`
+        html('p', { class: 'soft' }, group.status.heads > 1 ? `${group.status.heads} members pool signed evidence and agree on one answer.`
           : 'A group of one: what its hosts and feeds report is listed.'));
       render(cards, [...shown.hosts.values()].map((hosts) => hosts.card()), awaitedCard(), used.map(cardOf),
         shown.topics.length === 0 && hint('Topics need rules 5, to which the members can vote to move.'),

@@ -135,6 +135,47 @@ pageTest('in an outage a report is pending, and the page follows when it ends', 
   await page.setViewportSize(DESKTOP);
 });
 
+pageTest('in an outage, a question that is asked twice is already saved', async (page) => {
+  await load(page, '#/ask');
+  await signIn(page);
+  await see(page, '#field-title');
+  signal('SIGSTOP');
+  try {
+    await see(page, '#away', '2 down');
+    for (const words of ['Your question is saved on this member', 'already saved on this member']) {
+      await page.locator('#field-title').fill('Is it asked twice?');
+      await page.locator('#field-answers').fill('yes\nno');
+      await page.locator('#view form .submit button').click();
+      await see(page, '#view .notice', words);
+    }
+  } finally {
+    signal('SIGCONT');
+  }
+});
+
+pageTest('a margin with a comma is refused', async (page) => {
+  await load(page, '#/ask');
+  await signIn(page);
+  await see(page, '#field-title');
+  for (const summary of await page.locator('#view details:not([open]) > summary').all()) await summary.click();
+  await page.locator('input[value=pool]').check();
+  await page.locator('#field-margin').pressSequentially('1,5');
+  assert.equal(await page.locator('#field-margin').evaluate((/** @type {HTMLInputElement} */ field) => field.checkValidity()), false);
+});
+
+pageTest('the lamp soon says that a frozen member gives no answer', async (page) => {
+  await load(page, '#/members');
+  await signIn(page);
+  await see(page, '#live', 'Live');
+  process.kill(world.pid, 'SIGSTOP');
+  try {
+    await see(page, '#live', 'No answer');
+  } finally {
+    process.kill(world.pid, 'SIGCONT');
+  }
+  await see(page, '#live', 'Live');
+});
+
 pageTest('a member that does not answer has no verdict on its health', async (page) => {
   await load(page, '#/members');
   await signIn(page);

@@ -267,17 +267,15 @@ static enum status submit_ask(struct request *request, struct draft *draft) {
     if (s->existed && !request->is_dry) late_asks_add(request->http, &s->question, &draft->item);
     if (s->existed) return STATUS_OK;
     enum status status = submit_item(request, http_now(request->http), draft);
-    s->existed = status == STATUS_QUESTION_EXISTS; /* on its way already */
+    s->existed = status == STATUS_QUESTION_EXISTS; /* on its way already, so at most at the end of the lane */
+    if (s->existed) note_place(s, (struct dedup_place){replica_kept(http_replica(request->http)).seq, 0});
     return s->existed ? STATUS_OK : status;
 }
 
-/* One question of a list, which is acknowledged with its last item. A question already in flight is at most at the
- * end of the lane. */
+/* One question of a list, which is acknowledged with its last item. */
 static enum status submit_listed_ask(struct request *request, struct draft *draft) {
     struct submission *s = &request->submission;
     TRY(submit_ask(request, draft));
-    if (s->existed && !s->is_executed)
-        note_place(s, (struct dedup_place){replica_kept(http_replica(request->http)).seq, 0});
     s->duplicates += s->existed;
     text_put_text(&s->asked, s->asked.bytes > 0 ? ", {\"question\": " : "{\"question\": ");
     text_put_hex(&s->asked, s->question.bytes, QUESTION_ID_BYTES);

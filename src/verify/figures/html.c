@@ -2,14 +2,14 @@
 #include "figures/html.h"
 
 static const char *const html_styles[] = {
-    "{--ink:#1d1c1a;--soft:#5d5a53;--rule:#e3dfd6;--wash:#f8f7f4;--good:#0d6e66;--open:#2d5aa8;--late:#8fb0e6;--idle:#cfcabf;--bad:#c8402f}",
-    "{max-width:820px;margin:0 auto;padding:32px 24px;background:#fff;color:var(--ink);print-color-adjust:exact}",
+    "{--ink:#1d1c1a;--soft:#5d5a53;--rule:#e3dfd6;--wash:#f8f7f4;--good:#0d6e66;--open:#2d5aa8;--late:#8fb0e6;--idle:#cfcabf;--bad:#c8402f;--paper:#fff;--alarm:#fbf0da}",
+    "{max-width:820px;margin:0 auto;padding:32px 24px;background:var(--paper);color:var(--ink);print-color-adjust:exact}",
     "{font:15px/1.55 system-ui,'Noto Sans',sans-serif;overflow-wrap:break-word}",
     "h1{font:600 30px/1.25 Georgia,'Noto Serif',serif;margin:4px 0 12px}",
     "h2{font-size:18px;margin:36px 0 8px;padding-top:20px;border-top:1px solid var(--rule);break-after:avoid}",
     "p{margin:8px 0}",
     ":is(small,.note,thead th){color:var(--soft);font-size:13px;font-weight:400}",
-    ".warning{background:#fbf0da;border-left:4px solid #c98a12;padding:10px 14px;margin:14px 0}",
+    ".warning{background:var(--alarm);border-left:4px solid #c98a12;padding:10px 14px;margin:14px 0}",
     ".tiles{display:flex;flex-wrap:wrap;gap:12px;margin:20px 0}",
     ".tiles div{flex:1 1 190px;background:var(--wash);border-radius:10px;padding:14px 16px}",
     ".tiles b{display:block;font-size:28px;font-weight:600}",
@@ -25,14 +25,20 @@ static const char *const html_styles[] = {
     ".plot{width:28%}",
     "svg{display:block;width:100%;overflow:visible}",
     "text{font-size:12px;fill:var(--soft)}",
-    "text.here{font-size:13px;font-weight:600;fill:var(--ink);stroke:#fff;stroke-width:4px;paint-order:stroke}",
+    "text.here{font-size:13px;font-weight:600;fill:var(--ink);stroke:var(--paper);stroke-width:4px;paint-order:stroke}",
     "code{font-size:12px;overflow-wrap:anywhere}",
 };
 
 /* On a phone the curve shrinks, so its letters grow, and the tables do without their plots. */
 static const char html_narrow_styles[] =
     "@media (max-width:600px){.spot-report{padding:16px 8px}.spot-report .plot{display:none}"
-    ".spot-report :is(td,th){padding-left:6px;font-size:12px;white-space:normal}.spot-report text{font-size:23px}.spot-report text.here{font-size:24px}}";
+    ".spot-report :is(td,th){padding-left:6px;font-size:12px;white-space:normal}.spot-report text{font-size:23px}.spot-report text.here{font-size:24px}"
+    ".spot-report .fates{overflow-x:auto;direction:rtl}.spot-report .fates svg{width:640px;direction:ltr}.spot-report .fates text{font-size:16px}}";
+
+/* Only on a page of its own, since a notebook has its own theme. */
+static const char html_dark_styles[] =
+    "\n@media screen and (prefers-color-scheme:dark){html:has(body>.spot-report:only-child){background:#191816}body>.spot-report:only-child"
+    "{--ink:#ece9e2;--soft:#b3aea3;--rule:#3b3833;--wash:#24221f;--good:#52c2b5;--open:#8fb0e6;--late:#45669c;--idle:#5d5a53;--bad:#f08273;--paper:#191816;--alarm:#3a2e16}}";
 
 void html_put_start(struct prose *prose) {
     prose_put(
@@ -48,6 +54,7 @@ void html_put_styles(struct prose *prose) {
         writer_put_text(&prose->writer, html_styles[i]);
     }
     writer_put_text(&prose->writer, html_narrow_styles);
+    writer_put_text(&prose->writer, html_dark_styles);
     prose_put(prose, "\n</style>\n<main class='spot-report'>\n");
 }
 

@@ -17,9 +17,20 @@ struct track_html {
     const struct track *track;
     struct track_words words;
     uint32_t count;
-    const struct track_point *points[TRACK_POINTS_MAX + 2];
-    struct track_point first, last;
+    struct track_point *points[TRACK_POINTS_MAX + 2];
+    struct track_point first, between[TRACK_POINTS_MAX], last;
 };
+
+/* A correction takes a question out of the earlier counts too, so that the bars add up to the present ones. */
+static void track_html_take_back(struct track_point *point, const struct track_point *next) {
+    for (uint32_t h = 0; h < TRACK_HYPOTHESES_MAX; h++) {
+        const uint64_t undecided = num_min_u64(point->answered[h] - point->right[h] - point->wrong[h],
+                                               next->answered[h] - next->right[h] - next->wrong[h]);
+        point->right[h] = num_min_u64(point->right[h], next->right[h]);
+        point->wrong[h] = num_min_u64(point->wrong[h], next->wrong[h]);
+        point->answered[h] = point->right[h] + point->wrong[h] + undecided;
+    }
+}
 
 static void track_html_find_points(struct track_html *html) {
     const struct track *track = html->track;
@@ -27,9 +38,12 @@ static void track_html_find_points(struct track_html *html) {
     memset(html->first.reputations, TRACK_POINT_ONE / (TRACK_REPUTATION_ONE / TRACK_REPUTATION_FIRST), MEMBERS_MAX);
     track_point_now(track, html->report->view.now_us, &html->last);
     html->points[html->count++] = &html->first;
-    for (uint32_t i = 0; i < track->points_count && track->points[i].answers < track->answers; i++)
-        html->points[html->count++] = &track->points[i];
+    for (uint32_t i = 0; i < track->points_count && track->points[i].answers < track->answers; i++) {
+        html->between[i] = track->points[i];
+        html->points[html->count++] = &html->between[i];
+    }
     html->points[html->count++] = &html->last;
+    for (uint32_t i = html->count - 1; i > 0; i--) track_html_take_back(html->points[i - 1], html->points[i]);
 }
 
 /* From 0 to 1. */
@@ -37,15 +51,11 @@ static double track_html_time(const struct track_html *html, uint32_t i) {
     return html->last.answers > 0 ? (double)html->points[i]->answers / (double)html->last.answers : i;
 }
 
-/* A correction can take counts back. */
-static uint64_t track_html_less(uint64_t a, uint64_t b) { return a > b ? a - b : 0; }
-
 /* Adds the questions with one truth that were answered between two points. Returns how many. */
 static uint64_t track_html_add(struct html_part parts[TRACK_HTML_PARTS], const struct track_point *from,
                                const struct track_point *to, uint32_t h) {
-    const uint64_t right = track_html_less(to->right[h], from->right[h]),
-                   wrong = track_html_less(to->wrong[h], from->wrong[h]),
-                   undecided = track_html_less(track_html_less(to->answered[h], from->answered[h]), right + wrong);
+    const uint64_t right = to->right[h] - from->right[h], wrong = to->wrong[h] - from->wrong[h],
+                   undecided = to->answered[h] - from->answered[h] - right - wrong;
     parts[TRACK_HTML_WRONG] = (struct html_part){"wrong", "bad", parts[TRACK_HTML_WRONG].count + wrong};
     parts[TRACK_HTML_RIGHT] = (struct html_part){"right", "good", parts[TRACK_HTML_RIGHT].count + right};
     parts[TRACK_HTML_UNDECIDED] =
@@ -112,11 +122,11 @@ static void track_html_put_plot(const struct track_html *html, uint32_t h) {
     most += most % 2;
     prose_put(
         html->prose,
-        "<svg viewBox='0 0 820 210' role='img' aria-label='Right, wrong and undecided questions that were %.*s, over time'>",
+        "<div class='fates'><svg viewBox='0 0 820 210' role='img' aria-label='Right, wrong and undecided questions that were %.*s, over time'>",
         PROSE_SLICE(html->words.hypotheses[h]));
     track_html_put_axes(html, most);
     for (uint32_t i = 1; i < html->count; i++) track_html_put_bar(html, i, h, most);
-    prose_put(html->prose, "</svg>\n");
+    prose_put(html->prose, "</svg></div>\n");
 }
 
 /* Sections. */
