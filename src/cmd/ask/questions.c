@@ -75,7 +75,10 @@ struct questions_listing {
     struct layout layout;
     uint32_t members;
     uint64_t rows;
+    uint64_t matched;
 };
+/* In a list for people, unless they ask for more. */
+enum { QUESTIONS_SHOWN_MAX = 1000 };
 
 static void print_heading(const struct layout *layout) {
     (void)printf("%-*s  %-*s  %-*s%9s  %10s  %s\n", (int)layout->id, "QUESTION", (int)layout->title, "TITLE",
@@ -149,6 +152,7 @@ static int questions_walk_pages(struct questions_listing *listing,
         (void)snprintf(path, sizeof path, "%s%s%s", query, cursor[0] != '\0' ? "&cursor=" : "", cursor);
         int code = client_get(listing->client, path, &reply);
         if (code != COMMAND_DONE) return code;
+        listing->matched = (uint64_t)reply_whole(reply.json, "matched");
         bool wants_more = take(listing, json_object_get(reply.json, "questions"), list);
         (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
         reply_free(&reply);
@@ -204,7 +208,11 @@ int questions_count_members(struct client *client, uint32_t *ret_members) {
 
 int questions_show(const struct invocation *invocation, struct client *client,
                    const struct questions_filter *filter) {
-    struct questions_listing listing = {invocation, client, filter, layout_of(screen_width()), 0, 0};
+    struct questions_filter bounded = *filter;
+    const bool is_bounded = filter->limit == 0 && !invocation->json && !filter->ids;
+    if (is_bounded) bounded.limit = QUESTIONS_SHOWN_MAX;
+    filter = &bounded;
+    struct questions_listing listing = {invocation, client, filter, .layout = layout_of(screen_width())};
     int code = questions_count_members(client, &listing.members);
     if (code != COMMAND_DONE) return code;
     if (!invocation->json) client_set_remark(client, CLIENT_PREFERS_BRIEF);
@@ -215,5 +223,10 @@ int questions_show(const struct invocation *invocation, struct client *client,
     if (code == COMMAND_DONE && listing.rows == 0 && !invocation->json && !filter->ids)
         (void)printf(is_filtered ? "No questions match.\n" : "No questions yet. Ask one with: credimus ask\n");
     pager_end();
+    if (code == COMMAND_DONE && is_bounded && listing.matched > QUESTIONS_SHOWN_MAX)
+        (void)fprintf(
+            stderr,
+            "credimus show: these are %d of %llu questions; --limit N shows more, and `credimus export` all\n",
+            QUESTIONS_SHOWN_MAX, (unsigned long long)listing.matched);
     return code;
 }

@@ -46,7 +46,8 @@ static const struct option_spec options[] = {
     {"undecided", NULL, "list only questions closed without a decision", 0},
     {"mine", NULL, "list only questions that this member asked", 0},
     {"text", "TEXT", "list only questions whose title contains this", 0},
-    {"limit", "N", "list only the newest N, or the first N with --sort", 0},
+    {"limit", "N", "list only the newest N, or the first N with --sort (default: 1000, and all with --ids or --json)",
+     0},
     {"sort", "newest|changed|surest|unsurest|margin|title", "the order of the list (default: oldest first)", 0},
     {"ids", NULL, "print only ids and titles, separated by a tab, for scripts", 0},
     {"topic", "NAME", "QUESTION is a subject of this topic", 0},
@@ -437,7 +438,7 @@ const struct command command_show = {
     .arguments = "MEMBER_DIR [QUESTION]",
     .help = "Show what the group believes, and what liars could do to that",
     .more =
-        "QUESTION is an id, the start of an id, a title or a subject. Without it, all questions are listed.\n"
+        "QUESTION is an id, the start of an id, a title or a subject. Without it, the questions are listed.\n"
         "--read final waits for a certificate. "
         "If none arrives, it shows the provisional answer, how many members have signed and who is missing, and exits with status 1.",
     .options = options,
