@@ -15,10 +15,20 @@ extern "C" {
 #endif
 
 /* Waivers, as bits. An inquiry's `one_in`, `allows_independent` and `not_before_us` name other terms than the defaults too. */
-#define CREDIMUS_VALID_ONLY         1 /* no default applies; what you demand still does */
-#define CREDIMUS_ALLOW_UNPROMISED   2 /* an asked number, pool or standing question, which has no bound */
-#define CREDIMUS_ALLOW_PARTIAL      4 /* a table that ends before its jury's last case, or lacks their count */
-#define CREDIMUS_ALLOW_BROKEN_BOUND 8 /* a jury's immediate verdicts, whatever its last final spot check has found */
+#define CREDIMUS_VALID_ONLY       1 /* no default applies; what you demand still does */
+#define CREDIMUS_ALLOW_UNPROMISED 2 /* an asked number, pool or standing question, which has no bound */
+#define CREDIMUS_ALLOW_PARTIAL    4 /* a table that ends before its jury's last case, or lacks their count */
+#define CREDIMUS_ALLOW_BROKEN_BOUND                                                                                  \
+    8                             /* verdicts whose track record is now over its bound, or whose jury's is broken */
+#define CREDIMUS_ALLOW_REFUTED 16 /* a verdict that its answer contradicts, or whose topic or record has ended */
+
+/* Demands, as bits. */
+#define CREDIMUS_DEMAND_PRESENT                                                                                      \
+    1 /* a table is a page of a stream: its count is fresh, and it has a row if that counts more */
+#define CREDIMUS_DEMAND_RECENT                                                                                       \
+    2 /* as a gate: a question or a round was sealed within an hour or a period, or since `not_before_us` */
+#define CREDIMUS_DEMAND_NEWEST                                                                                       \
+    4 /* a question's period is the newest that has ended, or has ended since `not_before_us` */
 
 /* Zero it, and set `size` and `now_us`. The other zeros are the safe defaults. */
 struct credimus_reliance {
@@ -28,8 +38,10 @@ struct credimus_reliance {
     uint32_t waivers;
     uint32_t wants_whole; /* not 0: a table may lack at most `max_missing` cases that have begun */
     uint64_t max_missing;
-    const char *checkers; /* names with commas between them, of whom one must have answered a spot check; NULL: any */
-    /* A single case does not show its jury's spot checks. So a gate passes a fresh table of that jury here, signed since the case was
+    /* Names with commas between them, or NULL. They must include all whom a track record has trusted alone. Unless it is NULL, one of them
+     * must have answered a spot check. */
+    const char *checkers;
+    /* A single case does not show its jury's spot checks, or its topic's present record. So a gate passes a fresh table of that topic here, signed since the case was
      * sealed, or an empty text if it has none. With NULL, a case passes whatever the checks have found. */
     const uint8_t *jury_table;
     size_t jury_table_size;
@@ -40,6 +52,10 @@ struct credimus_reliance {
     size_t last_check_size;
     void *memory;
     size_t memory_size;
+    /* With the table of a topic of questions, a gate passes the certificate of its answers from the record's `listed` on. */
+    const uint8_t *answers;
+    size_t answers_size;
+    uint64_t demands;
 };
 
 #define CREDIMUS_FAULT_SIZE 256

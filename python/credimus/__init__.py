@@ -54,13 +54,14 @@ from ._library import version as _version
 from ._logged import Clock, LoggedReport, Tip, verify_report
 from ._member import Member
 from ._promise import Jury, Promise, Total
+from ._results import Result
 from ._rounds import Round
 from ._sample import Sample, ToReview
 from ._sightings import Refusal, Reported
 from ._spot_check import SpotCheck
 from ._spot_checked import SpotCase, SpotChecked, Weighed
 from ._spot_figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFigures, TableClass, TableFigures
-from ._stations import Answered, RefusedAnswer, Result
+from ._stations import Answered, RefusedAnswer
 from ._table import Caseload, CertifiedJuror, CertifiedTable, verify_table
 from ._textbook import Textbook, TextbookSum
 from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic

@@ -21,7 +21,8 @@ from importlib.resources import files
 HOLDS, INVALID, MISUSE, UNEXPECTED, NOT_CHECKED, TWO_HISTORIES = range(6)
 NO_ANSWER, UNREADABLE = -1, -2
 BELIEF, ABSENCE, LIST, TABLE, CHECKED_TABLE = range(5)
-VALID_ONLY, ALLOW_UNPROMISED, ALLOW_PARTIAL, ALLOW_BROKEN_BOUND = 1, 2, 4, 8
+VALID_ONLY, ALLOW_UNPROMISED, ALLOW_PARTIAL, ALLOW_BROKEN_BOUND, ALLOW_REFUTED = 1, 2, 4, 8, 16
+DEMAND_PRESENT, DEMAND_RECENT, DEMAND_NEWEST = 1, 2, 4
 GENESIS_SIZE = 26880
 FORK_SIZE = 163840
 SCRATCH_SIZE = 1 << 20
@@ -392,6 +393,9 @@ class Reliance(Structure):
         ("last_check_size", c_size_t),
         ("memory", c_void_p),
         ("memory_size", c_size_t),
+        ("answers", c_char_p),
+        ("answers_size", c_size_t),
+        ("demands", c_uint64),
     ]
 
 

@@ -28,9 +28,10 @@ from ._events import Events
 from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
 from ._labels import for_each_hypothesis, is_a, listed, some, text_of
 from ._recent_check import JuryProofs, fetch_proofs
+from ._results import Result, results_of
 from ._rounds import Round, Rounds
 from ._sightings import Receipt, Refusal, Reported, Sighting, portions
-from ._stations import Answered, Following, Result, answer_all, report_all
+from ._stations import Answered, answer_all, report_all
 from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
 from ._trust import Trust
 from ._verify import Verdict, verify
@@ -611,7 +612,8 @@ class Member:
     ) -> Iterator[Result]:
         """A topic's sealed questions or a calibrated jury's cases, verified and without a gap, the undecided ones too.
 
-        They come in the order of sealing, so the last need not be about the subject that was reported last.
+        They come in the order of sealing, and end only at the count that the group has signed. It also gives the sealed
+        rounds of a series. Those have no such count, and the last may come again after a `position`.
 
         Args:
             topic: The topic.
@@ -625,7 +627,7 @@ class Member:
         _topic(topic)
         trust = genesis if isinstance(genesis, Trust) else Trust(genesis)
         demands = {"one_in": one_in, "allow_broken_bound": allow_broken_bound}
-        return Following(self._connection, topic, trust, str(after), demands).results(follow, seconds(timeout))
+        return results_of(self._connection, topic, trust, str(after), demands, follow, seconds(timeout))
 
     def gate(
         self,

@@ -1,13 +1,9 @@
-"""A topic of questions as its stations, its checker and its consumers use it: reports, answers and results."""
+"""A topic of questions as its stations and its checkers use it: reports and answers."""
 
 import math
-import time
-from base64 import b64decode
-from collections.abc import Iterator, Mapping
-from datetime import datetime
+from collections.abc import Mapping
 from functools import partial
-from hashlib import sha256
-from typing import Any, Literal, NamedTuple
+from typing import Any
 
 from msgspec import Struct
 
@@ -15,18 +11,12 @@ from ._answers import Ack
 from ._arrays import is_missing
 from ._casting import PORTION, Cast, check_text, persist, send_once
 from ._combine import subjects_of
-from ._connection import LIST_BYTES_MAX, Connection, Fields, decode
-from ._errors import BadAnswer, Refused, Unreachable
+from ._connection import Connection, Fields, decode
+from ._errors import BadAnswer
 from ._labels import Labelled, Names, check_same_cases, index_of, labelled, listed, some
-from ._table import CertifiedTable, verify_table
-from ._topics import Changes, Topic
-from ._tracked import CertifiedRecord, Reason
-from ._trust import Trust
-from ._verify import _time
-from ._waiting import PAUSE_SECONDS_FIRST, NotYet, await_answer
+from ._topics import Topic
 
 SPREAD_NATS = 50  # A member refuses log-likelihoods that are further apart, and counts far less.
-TABLE_ROWS = 10_000
 
 
 class RefusedAnswer(Struct, frozen=True):
@@ -53,26 +43,6 @@ class Answered(Struct, frozen=True):
     calls: int
     contradicted: int
     refused: tuple[RefusedAnswer, ...]
-
-
-class Result(NamedTuple):
-    """A sealed question of a topic, or a calibrated jury's sealed case, from a verified table.
-
-    Attributes:
-        reason: Why a question is undecided. None in a jury.
-        odds: Those that a jury's majority has reached. None for a question.
-        position: Store it once you have acted, to go on from there later, at any member.
-        record: The topic's track record at the end of that table. None in a jury.
-    """
-
-    subject: str
-    status: Literal["decided", "undecided"]
-    outcome: str | None
-    reason: Reason | None
-    odds: int | None
-    time: datetime
-    position: str
-    record: CertifiedRecord | None
 
 
 def _names_of(subjects: object) -> list[str]:
@@ -147,93 +117,3 @@ def answer_all(connection: Connection, topic: Topic, truths: object, correct: bo
             raise BadAnswer(f"the answer does not account for {len(portion)} rows")
     counts = {name: sum(getattr(part, name) for part in parts) for name in Answered.__struct_fields__[:-1]}
     return Answered(**counts, refused=tuple(row for part in parts for row in part.refused))
-
-
-def _results_in(file: bytes, table: CertifiedTable) -> Iterator[Result]:
-    """The file is verified. A position is its running hash, which the library does not give for single rows."""
-    number, start, *lines = file.partition(b"\nafter ")[2].split(b"\n")
-    running = b64decode(start.removeprefix(b"after-hash "))
-    for case, (subject, status, outcome, odds, _) in enumerate(table):
-        running = sha256(running + lines[case].removeprefix(b"case ")).digest()
-        position, sealed = f"{int(number) + case + 1}-{running[:4].hex()}", _time(table.sealed_at[case] * 10**6)
-        yield Result(
-            subject,
-            status,
-            outcome,
-            table.reasons[case],
-            None if table.record else odds,
-            sealed,
-            position,
-            table.record,
-        )
-
-
-class Following:
-    """For `Member.results`. The member's stream of verdicts only says when to fetch the next table."""
-
-    def __init__(self, connection: Connection, topic: str, trust: Trust, after: str, demands: dict[str, Any]) -> None:
-        self._connection, self._topic, self._trust, self._after = connection, topic, trust, after
-        self._demands = demands
-        self._cursor, self._behind_since = "now", math.inf
-
-    def results(self, follow: bool, patience: float) -> Iterator[Result]:
-        """Without `follow`, it ends once there are no more."""
-        end = time.monotonic() + patience
-        while True:
-            if follow:
-                file = await_answer(self._connection, end - time.monotonic(), self._look, patience)
-            else:
-                file = self._look(self._connection, False)
-            found = self._verify(file) if file else []
-            yield from found
-            if found:
-                end = time.monotonic() + patience
-            elif not follow:
-                return
-            elif not self._listen(end):
-                raise TimeoutError(f"no result from {self._connection.url} for {patience:g} s")
-
-    def _look(self, connection: Connection, may_wait: bool = True) -> bytes | None:
-        """The cursor comes first, so that whatever is sealed too late for the table lies after it."""
-        self._cursor = decode(connection.fetch("/v1/verdicts", {"after": "now"}), Changes).position
-        query: Fields = {"limit": 1} if self._after == "now" else {"after": self._after, "limit": TABLE_ROWS}
-        try:
-            return connection.fetch(f"/v1/topics/{self._topic}/table", query, most=LIST_BYTES_MAX)
-        except Refused as refusal:
-            if refusal.error == "TOO_EARLY":
-                self._after = "0" if self._after == "now" else self._after
-                return None
-            # A member that has just started, or is not the one that gave the position, may have yet to catch up.
-            self._behind_since = min(self._behind_since, time.monotonic())
-            is_recent = time.monotonic() < self._behind_since + connection.timeout
-            if may_wait and refusal.error == "CONFLICT" and "-" in self._after and is_recent:
-                raise NotYet(str(refusal)) from None
-            raise
-
-    def _verify(self, file: bytes) -> list[Result]:
-        self._behind_since = math.inf
-        if self._after == "now":
-            self._after = verify_table(file, self._trust, topic=self._topic, valid_only=True).until
-            return []
-        # The next table goes on where this one ends, so none is cut short.
-        table = verify_table(
-            file, self._trust, topic=self._topic, after=self._after, allow_partial=True, **self._demands
-        )
-        self._after = table.until
-        return list(_results_in(file, table))
-
-    def _listen(self, end: float) -> bool:
-        """Whether it is worth looking again. A member that is gone or has pruned its log is found out by that look."""
-        while time.monotonic() < end:
-            query = {"topic": self._topic, "after": self._cursor, "limit": 1, "wait": "true"}
-            try:
-                page = decode(self._connection.until(end).listen("/v1/verdicts", query), Changes)
-            except (Unreachable, Refused):
-                time.sleep(PAUSE_SECONDS_FIRST)
-                break
-            if page.position == self._cursor:  # The member may have had no waiting place.
-                time.sleep(PAUSE_SECONDS_FIRST)
-            self._cursor = page.position
-            if page.verdicts:
-                return True
-        return time.monotonic() < end

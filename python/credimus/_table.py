@@ -138,6 +138,7 @@ def verify_table(
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
+    _is_page: bool = False,
 ) -> CertifiedTable:
     """Check offline that these are a topic's sealed cases, with none added, changed or left out; else like `verify`.
 
@@ -150,6 +151,7 @@ def verify_table(
     account, audit, track = _library.Account(), _library.Audit(), _library.Track()
     waivers = _waivers(valid_only, partial=allow_partial, broken_bound=allow_broken_bound)
     reliance = _reliance(demand, waivers, max_age, one_in, after=after, whole=whole, max_missing=max_missing)
+    reliance.demands = _library.DEMAND_PRESENT * _is_page
     found, founder_alone = _judge(file, genesis, roster, reliance, account=account, audit=audit, track=track)
     calls, may_lack_ballots = _all_calls(audit.late) if account.has_ballots else (None, None)
     subjects, answers, odds, ballots, needed_odds = [], array("b"), array("I"), array("H"), array("I")

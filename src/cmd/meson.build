@@ -42,7 +42,8 @@ cmd_library_sources = files(
   'rounds/ballots.c', 'rounds/case_view.c', 'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
   'lists/inquiry.c', 'lists/inquiry_view.c', 'lists/jail_bans.c', 'lists/this_host.c', 'lists/unapplied.c', 'lists/wall_view.c',
   'lists/found.c', 'lists/objections.c', 'lists/unblock.c', 'lists/influence_view.c', 'lists/witness_view.c',
-  'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/watch_entries.c', 'lists/why.c', 'lists/why_view.c',
+  'lists/lookup.c', 'lists/topic.c', 'lists/watch.c', 'lists/watch_entries.c',
+  'lists/watch_lines.c', 'lists/watch_verified.c', 'verify/reliance.c', 'lists/why.c', 'lists/why_view.c',
   # Report from hosts.
   'report/allow.c', 'report/courier.c', 'report/from.c', 'report/listener.c', 'report/redirect.c', 'report/report.c', 'report/taken_back.c', 'report/unban.c',
   # Import files, follow feeds, export.

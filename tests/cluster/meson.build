@@ -108,6 +108,7 @@ foreach name, arguments : {
   'sealed': [],
   'track_record': [],
   'track_commands': [],
+  'watch_verified': [],
   'audits': [],
   'jury_series': [],
   'true_rounds': [],

@@ -3,6 +3,8 @@
 import math
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
+from unittest import mock
 
 import pandas as pd
 
@@ -21,7 +23,7 @@ class Stations(unittest.TestCase):
 
     def adopt(self, topic: str, **terms: object) -> None:
         for member in self.members[:3]:
-            member.propose_topic(topic, NAMES, **terms or {"kind": "question", "one_in": 20, "checker": "m0"})
+            member.propose_topic(topic, *[NAMES][: terms.get("kind") != "series"], **terms or {"kind": "question", "one_in": 20, "checker": "m0"})
         self.cluster.wait_until(lambda: all(topic in it.topics() for it in self.members), "the topic is adopted")
 
     def all_find_worn(self, topic: str, subjects: list[str]) -> None:
@@ -75,6 +77,36 @@ class Stations(unittest.TestCase):
             self.cluster.wait_until(lambda: self.cluster.answers(self.cluster.members[3]), "it is back")
             self.all_find_worn("valves", ["after"])
             self.assertEqual(waiting.result(), ["before", "after"])
+
+    def test_results_end_only_at_the_signed_count(self) -> None:
+        self.adopt("belts")
+        self.all_find_worn("belts", [f"b{i}" for i in range(6)])
+        member = Member(self.cluster.members[3].directory)
+        fetch = member._connection.fetch
+        first = member.table_certificate("belts", limit=4)
+        early = Refused({"error": "TOO_EARLY", "detail": "no case is sealed yet", "status": 409})
+
+        def cutting(path: str, query: dict[str, object], *more: object, **named: object) -> bytes:
+            if not path.endswith("/table"):
+                return fetch(path, query, *more, **named)
+            if query["after"] == "0":
+                return first
+            raise early
+
+        with mock.patch.object(member._connection, "fetch", cutting):
+            self.assertRaisesRegex(Refused, "TOO_EARLY", list, member.results("belts", self.genesis))
+
+    def test_a_series_gives_its_rounds_oldest_first(self) -> None:
+        self.adopt("level", kind="series", unit="m", decimals=1, tolerance="0.5", period=60)
+        now = datetime.now(timezone.utc).replace(second=0, microsecond=0)
+        times = [now - timedelta(minutes=ago) for ago in (2, 1, 0)]
+        results = self.members[3].results("level", self.genesis, follow=True, timeout=WATCHDOG_S)
+        for value, at in enumerate(times):
+            for member in self.members:
+                member.measure("level", "pier", value, observed_at=at, ack="final")
+        found = [next(results) for _ in times]
+        self.assertEqual([(it.subject, it.value, it.time) for it in found], [("pier", *it) for it in enumerate(times)])
+        self.assertEqual(list(self.members[3].results("level", self.genesis, found[-1].position)), [])
 
     def test_nothing_is_sent_of_a_table_that_is_unusable(self) -> None:
         self.adopt("fans")

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "session/reads.h"
+#include "verifier/judge.h"
 #include "wire/certificate.h"
 
 enum { RESULTS_PATH_BYTES = 256, RESULTS_CURSOR_BYTES = 64, RESULTS_TABLE_ROWS_MAX = 1000000 };
@@ -104,13 +105,19 @@ static int results_take_rows(struct credimus_client *client, struct results_call
 static int results_judge(struct credimus_client *client, struct results_call *call, bool is_from_now) {
     const struct credimus_inquiry inquiry = {.demand = {.kind = CREDIMUS_TABLE, .topic = call->following.topic},
                                              .after = is_from_now ? NULL : call->following.position};
-    /* The next table goes on where this one ends, so none is cut short. */
+    /* The next table goes on where this one ends, and only the signed count ends them. */
     struct credimus_reliance reliance = {.inquiry = inquiry,
-                                         .waivers = is_from_now ? CREDIMUS_VALID_ONLY : CREDIMUS_ALLOW_PARTIAL};
+                                         .waivers = is_from_now ? CREDIMUS_VALID_ONLY : CREDIMUS_ALLOW_PARTIAL,
+                                         .demands = CREDIMUS_DEMAND_PRESENT};
     struct credimus_judgement judgement = {.track = &call->track};
     const struct slice file = slice_of(call->table.text, call->table.bytes);
     reliance.inquiry.one_in = is_from_now ? 0 : call->following.one_in;
     const int answer = session_rely(client, file, reliance, &judgement);
+    if (answer == CREDIMUS_UNEXPECTED && strcmp(judgement.code, JUDGE_NOT_PRESENT) == 0) {
+        (void)session_say(client, CREDIMUS_E_UNTRUSTED, "the table from %s is valid, but %s",
+                          client_base(client->connection), judgement.fault);
+        return session_hope_for(client, SESSION_MOMENT);
+    }
     if (answer == CREDIMUS_UNEXPECTED &&
         credimus_trust_judge(client->trust, file.data, file.bytes, &inquiry, client->scratch, sizeof client->scratch,
                              &client->findings, NULL) == CREDIMUS_HOLDS)
@@ -132,7 +139,8 @@ static int results_judge(struct credimus_client *client, struct results_call *ca
 static int results_explain(struct credimus_client *client, struct results_call *call) {
     if (results_is_refused(client, STATUS_NOT_FOUND))
         return session_quote(client, CREDIMUS_E_PRUNED, call->table.json);
-    const bool is_empty = strcmp(reply_error(&call->table), status_name(STATUS_TOO_EARLY)) == 0;
+    const bool is_at_start = call->following.position[0] == '0' || call->following.position[0] == 'n';
+    const bool is_empty = is_at_start && strcmp(reply_error(&call->table), status_name(STATUS_TOO_EARLY)) == 0;
     if (is_empty && strcmp(call->following.position, "now") == 0) memcpy(call->following.position, "0", sizeof "0");
     if (is_empty) return session_say(client, 0, "%s", "");
     if (!results_is_refused(client, STATUS_CONFLICT) || strchr(call->following.position, '-') == NULL)

@@ -10,17 +10,14 @@
 #include "api/cursor.h"
 #include "cmd/client/client.h"
 #include "cmd/lists/watch_entries.h"
+#include "cmd/lists/watcher.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
+#include "cmd/verify/trusting.h"
+#include "cmd/verify/verify.h"
 #include "home/keys.h"
 #include "wire/line.h"
-
-enum { WATCH_POSITION_BYTES = 64 };
-/* A busy group would otherwise cost a request and a sync for each block. */
-enum { WATCH_REST_US = 200000, WATCH_RETRY_US = 500000 };
-
-enum { OPTION_TOPIC, OPTION_POSITION, OPTION_AFTER, OPTION_ONCE, OPTION_ENTRIES };
 
 static const struct option_spec options[] = {
     {"topic", "NAME", "only this topic's subjects", 0},
@@ -29,32 +26,33 @@ static const struct option_spec options[] = {
     {"once", NULL, "end after the newest change, and don't wait for a member that is down", 0},
     {"entries", NULL, "print a list's entries instead, with exceptions and the names below; begins with all of them",
      0},
+    {"genesis", "FILE", "print only results that are verified against this trust file or genesis.json; needs --topic",
+     0},
+    {"answers", NULL, "print the answers of a topic of questions instead, with who gave them", 0},
+    PINNED_OPTION,
+    {"one-in", "K", "require a bound of 1 wrong verdict in K", 0},
+    VERIFY_CHECKER_OPTION,
+    VERIFY_BROKEN_BOUND_OPTION,
+    VERIFY_REFUTED_OPTION,
     {0},
 };
 
-struct watcher {
-    const struct invocation *invocation;
-    struct client *client;
-    char position[WATCH_POSITION_BYTES];
-    char trouble[sizeof(struct config_detail)]; /* what it has said that it waits for; empty: nothing */
-    bool is_done;
-    struct filter filter;
-};
-
-/* For entries it is a height. */
+/* For entries it is a height. With --genesis it may be one in a table. */
 static bool watch_is_position(const struct watcher *watcher, const char *text) {
     struct cursor cursor;
     uint64_t height;
-    if (option_given(watcher->invocation, OPTION_ENTRIES))
+    if (option_given(watcher->invocation, WATCH_ENTRIES))
         return line_decimal(slice_of_text(text), &height) == STATUS_OK;
-    return cursor_read(text, &cursor) == STATUS_OK;
+    return cursor_read(text, &cursor) == STATUS_OK ||
+           (option_given(watcher->invocation, WATCH_GENESIS) && strlen(text) < WATCH_POSITION_BYTES &&
+            docket_position_number(slice_of_text(text), &height) == STATUS_OK);
 }
 
 static int watch_find_position(struct watcher *watcher) {
     const struct invocation *invocation = watcher->invocation;
-    const char *path = option_text(invocation, OPTION_POSITION, NULL);
-    bool is_of_entries = option_given(invocation, OPTION_ENTRIES);
-    const char *after = option_text(invocation, OPTION_AFTER, is_of_entries ? "start" : "now");
+    const char *path = option_text(invocation, WATCH_POSITION, NULL);
+    bool is_of_entries = option_given(invocation, WATCH_ENTRIES);
+    const char *after = option_text(invocation, WATCH_AFTER, is_of_entries ? "start" : "now");
     struct config_detail detail;
     size_t bytes;
     if (is_of_entries && strcmp(after, "now") == 0)
@@ -74,8 +72,8 @@ static int watch_find_position(struct watcher *watcher) {
                           path);
 }
 
-static int watch_move_to(struct watcher *watcher, const char *position) {
-    const char *path = option_text(watcher->invocation, OPTION_POSITION, NULL);
+int watch_move_to(struct watcher *watcher, const char *position) {
+    const char *path = option_text(watcher->invocation, WATCH_POSITION, NULL);
     char line[WATCH_POSITION_BYTES + 1];
     if (fflush(stdout) != 0 || ferror(stdout))
         return command_refuse(watcher->invocation, status_name(STATUS_IO), "the output can't be written: %s",
@@ -86,14 +84,34 @@ static int watch_move_to(struct watcher *watcher, const char *position) {
     return is_stored ? COMMAND_DONE : output_write(watcher->invocation, path, slice_of_text(line));
 }
 
-/* Each trouble is said once, and so is its end. */
-static void watch_say(struct watcher *watcher, const char *trouble) {
+void watch_say(struct watcher *watcher, const char *trouble) {
     char text[sizeof watcher->trouble];
     if (strcmp(watcher->trouble, trouble) == 0) return;
     (void)snprintf(watcher->trouble, sizeof watcher->trouble, "%s", trouble);
-    const char *lead = option_given(watcher->invocation, OPTION_ONCE) ? "warning: " : "waiting: ";
+    const char *lead = option_given(watcher->invocation, WATCH_ONCE) ? "warning: " : "waiting: ";
     (void)fprintf(stderr, "credimus watch: %s%s\n", trouble[0] != '\0' ? lead : "going on",
                   screen_cleaned(trouble, text, sizeof text));
+}
+
+int watch_wait_for(struct watcher *watcher, const char *error, const char *trouble) {
+    if (option_given(watcher->invocation, WATCH_ONCE)) return client_refuse_with(watcher->invocation, error, trouble);
+    watch_say(watcher, trouble);
+    (void)usleep(WATCH_RETRY_US);
+    return WATCH_AGAIN;
+}
+
+int watch_get(struct watcher *watcher, const char *path, bool is_text, struct reply *ret_reply) {
+    struct config_detail detail;
+    const enum status status = is_text
+                                   ? client_get_text(watcher->client, path, ret_reply, &detail)
+                                   : client_call(watcher->client, path, slice_of(NULL, 0), NULL, ret_reply, &detail);
+    const bool is_once = option_given(watcher->invocation, WATCH_ONCE);
+    if (status == STATUS_UNAVAILABLE && !is_once) return watch_wait_for(watcher, status_name(status), detail.text);
+    if (status != STATUS_OK) return command_refuse(watcher->invocation, status_name(status), "%s", detail.text);
+    if (is_once || (ret_reply->status != 429 && ret_reply->status < 502)) return COMMAND_DONE;
+    const int code = watch_wait_for(watcher, reply_error(ret_reply), reply_detail(ret_reply));
+    reply_free(ret_reply);
+    return code;
 }
 
 static int watch_take_page(struct watcher *watcher, const struct reply *reply) {
@@ -108,12 +126,12 @@ static int watch_take_page(struct watcher *watcher, const struct reply *reply) {
     if (reply->stale_since[0] != '\0')
         watch_say(watcher, "this member is cut off or far behind");
     else
-        watch_say(watcher, is_stuck && !option_given(watcher->invocation, OPTION_ONCE)
+        watch_say(watcher, is_stuck && !option_given(watcher->invocation, WATCH_ONCE)
                                ? "the newest blocks lack the signatures of a quorum"
                                : "");
     int code = watch_move_to(watcher, position);
     if (json_is_true(json_object_get(reply->json, "more"))) return code;
-    watcher->is_done = option_given(watcher->invocation, OPTION_ONCE);
+    watcher->is_done = option_given(watcher->invocation, WATCH_ONCE);
     if (!watcher->is_done) (void)usleep(WATCH_REST_US);
     return code;
 }
@@ -126,15 +144,15 @@ static int watch_take_entries(struct watcher *watcher, const struct reply *reply
     if (status != STATUS_OK)
         return command_refuse(watcher->invocation, status_name(status), "the member's answer is not a list");
     watch_say(watcher, reply->stale_since[0] != '\0' ? "this member is cut off or far behind" : "");
-    watcher->is_done = option_given(watcher->invocation, OPTION_ONCE);
+    watcher->is_done = option_given(watcher->invocation, WATCH_ONCE);
     (void)snprintf(position, sizeof position, "%" PRIu64, height);
     return watch_move_to(watcher, position);
 }
 
-static int watch_refuse(const struct watcher *watcher, const struct reply *reply) {
+int watch_refuse(const struct watcher *watcher, const struct reply *reply) {
     bool is_lost = strcmp(reply_error(reply), status_name(STATUS_NOT_FOUND)) == 0 ||
                    strcmp(reply_error(reply), status_name(STATUS_CONFLICT)) == 0;
-    if (!is_lost || option_given(watcher->invocation, OPTION_ENTRIES))
+    if (!is_lost || option_given(watcher->invocation, WATCH_ENTRIES))
         return client_refuse(watcher->invocation, reply);
     return command_refuse(
         watcher->invocation, reply_error(reply),
@@ -143,54 +161,58 @@ static int watch_refuse(const struct watcher *watcher, const struct reply *reply
 }
 
 /* "now" is turned into a position at once, and the end of a trouble is seen at once. */
-static enum status watch_ask(const struct watcher *watcher, struct reply *ret_reply,
-                             struct config_detail *ret_detail) {
+static int watch_ask(struct watcher *watcher, struct reply *ret_reply) {
     const struct invocation *invocation = watcher->invocation;
-    const char *topic = option_text(invocation, OPTION_TOPIC, NULL);
+    const char *topic = option_text(invocation, WATCH_TOPIC, NULL);
     char path[WATCH_POSITION_BYTES + TOPIC_NAME_BYTES_MAX + 64];
     bool has_position = watch_is_position(watcher, watcher->position);
     const char *wait =
-        has_position && !option_given(invocation, OPTION_ONCE) && watcher->trouble[0] == '\0' ? "true" : "false";
-    if (!option_given(invocation, OPTION_ENTRIES)) {
+        has_position && !option_given(invocation, WATCH_ONCE) && watcher->trouble[0] == '\0' ? "true" : "false";
+    if (!option_given(invocation, WATCH_ENTRIES)) {
         (void)snprintf(path, sizeof path, "/v1/verdicts?after=%s&wait=%s%s%s", watcher->position, wait,
                        topic != NULL ? "&topic=" : "", topic != NULL ? topic : "");
-        return client_call(watcher->client, path, slice_of(NULL, 0), NULL, ret_reply, ret_detail);
+        return watch_get(watcher, path, false, ret_reply);
     }
     int bytes = snprintf(path, sizeof path, "/v1/topics/%s/certificate", topic != NULL ? topic : TOPIC_THREATS);
     if (has_position && strcmp(watcher->position, "0") != 0)
         (void)snprintf(path + bytes, sizeof path - (size_t)bytes, "?since=%s&wait=%s", watcher->position, wait);
-    return client_get_text(watcher->client, path, ret_reply, ret_detail);
+    return watch_get(watcher, path, true, ret_reply);
 }
 
 static int watch_step(struct watcher *watcher) {
-    bool is_once = option_given(watcher->invocation, OPTION_ONCE);
-    struct config_detail detail;
-    struct reply reply = {0};
-    int code = COMMAND_DONE;
-    enum status status = watch_ask(watcher, &reply, &detail);
-    if (status == STATUS_OK && reply.status == 200) {
-        code = option_given(watcher->invocation, OPTION_ENTRIES) ? watch_take_entries(watcher, &reply)
-                                                                 : watch_take_page(watcher, &reply);
-    } else if (!is_once && (status == STATUS_UNAVAILABLE || reply.status == 429 || reply.status >= 502)) {
-        watch_say(watcher, status == STATUS_OK ? reply_detail(&reply) : detail.text);
-        (void)usleep(WATCH_RETRY_US);
-    } else {
-        code = status == STATUS_OK ? watch_refuse(watcher, &reply)
-                                   : command_refuse(watcher->invocation, status_name(status), "%s", detail.text);
-    }
+    struct reply reply;
+    int code = watch_ask(watcher, &reply);
+    if (code != COMMAND_DONE) return code == WATCH_AGAIN ? COMMAND_DONE : code;
+    if (reply.status != 200)
+        code = watch_refuse(watcher, &reply);
+    else
+        code = (option_given(watcher->invocation, WATCH_ENTRIES) ? watch_take_entries : watch_take_page)(watcher,
+                                                                                                         &reply);
     reply_free(&reply);
     return code;
 }
 
+static int watch_check_options(const struct invocation *invocation) {
+    const bool is_verified = option_given(invocation, WATCH_GENESIS);
+    for (uint32_t option = WATCH_GENESIS; option < WATCH_OPTIONS && !is_verified; option++)
+        if (option_given(invocation, option))
+            return command_misuse(invocation, "--%s needs --genesis FILE", options[option].name);
+    if (is_verified && (option_given(invocation, WATCH_ENTRIES) || !option_given(invocation, WATCH_TOPIC)))
+        return command_misuse(
+            invocation, "--genesis needs --topic NAME, and takes no --entries; for a list, use `credimus follow`");
+    return options_check_topic(invocation, option_text(invocation, WATCH_TOPIC, TOPIC_THREATS));
+}
+
 static int watch_run(const struct invocation *invocation) {
     struct watcher watcher = {.invocation = invocation};
-    int code = options_check_topic(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS));
+    int code = watch_check_options(invocation);
     if (code == COMMAND_DONE) code = watch_find_position(&watcher);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &watcher.client);
-    if (code == COMMAND_DONE && !option_given(invocation, OPTION_ONCE)) {
+    if (code == COMMAND_DONE && !option_given(invocation, WATCH_ONCE)) {
         client_set_listener(watcher.client, NULL);
         if (isatty(STDERR_FILENO)) (void)fputs("credimus watch: waiting for changes; Ctrl-C ends it\n", stderr);
     }
+    if (code == COMMAND_DONE && option_given(invocation, WATCH_GENESIS)) code = watch_verified(&watcher);
     while (code == COMMAND_DONE && !watcher.is_done) code = watch_step(&watcher);
     client_close(watcher.client);
     filter_free(&watcher.filter);
@@ -203,6 +225,7 @@ const struct command command_watch = {
     .help = "Print each change of a verdict as a line of JSON",
     .more =
         "A line is printed once a quorum has signed the change. For a list, its \"standing\" is listed, disputed, cleared, open or unknown, or left_out for what no block list should have.\n"
+        "With --genesis it prints the verified results of a topic of questions, a calibrated jury or a series, oldest first, and need not trust the member.\n"
         "With --entries it is listed, disputed, unlisted, left_out or gone, and the nearest entry decides; after reset, the whole list follows.\n"
         "It waits for a member that is down. With --position it also survives its own restart: no change is lost, but the last ones may be repeated. "
         "A position is valid at every member. If the changes after it were pruned, the command says so and fails.",

@@ -23,6 +23,7 @@
 #include "cmd/terminal/screen.h"
 #include "cmd/verify/check_view.h"
 #include "cmd/verify/logged_view.h"
+#include "cmd/verify/reliance.h"
 #include "cmd/verify/shown.h"
 #include "cmd/verify/table_view.h"
 #include "cmd/verify/trusting.h"
@@ -75,10 +76,6 @@ enum {
     OPTION_FORMAT,
     OPTION_OUTPUT,
 };
-
-/* An extra exit status: the certificate is valid but fails the requirements. The numbers match credimus_judge
- * (credimus/verify.h). */
-enum { VERIFY_UNEXPECTED = 3 };
 
 static const struct option_spec options[] = {
     TRUSTING_OPTION,
@@ -547,17 +544,6 @@ static enum check_finding verify_repeat_check(void *context, const struct group_
     return finding;
 }
 
-static int verify_print_refusal(const struct invocation *invocation, const struct judge_refusal *refusal) {
-    const char *path = invocation->arguments[0];
-    if (refusal->is_invalid) return command_refuse(invocation, refusal->code, "REFUSED %s", refusal->text);
-    if (refusal->waiver == NULL)
-        (void)command_refuse(invocation, refusal->code, "NOT AS ASKED %s: valid, but %s", path, refusal->text);
-    else
-        (void)command_refuse(invocation, refusal->code, "NOT AS ASKED %s: valid, but %s; --%s can accept that", path,
-                             refusal->text, refusal->waiver);
-    return VERIFY_UNEXPECTED;
-}
-
 static int verify_ask_judge(const struct invocation *invocation, struct verify_case *file) {
     const struct slice proofs[] = {file->terms.proofs.table, file->terms.proofs.check};
     struct judge_refusal refusal;
@@ -572,7 +558,7 @@ static int verify_ask_judge(const struct invocation *invocation, struct verify_c
     if (judge_accepts(&file->result, &file->trusting.genesis, &file->policy, &file->terms, file->proofs_scratch,
                       sizeof file->proofs_scratch, &refusal))
         return COMMAND_DONE;
-    return verify_print_refusal(invocation, &refusal);
+    return reliance_refuse(invocation, invocation->arguments[0], &refusal);
 }
 
 /* Of a valid certificate. */

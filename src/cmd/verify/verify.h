@@ -6,10 +6,23 @@
 #include "cmd/command.h"
 #include "verifier/judge.h"
 
+/* An extra exit status: the certificate is valid but fails the requirements. The numbers match credimus_judge
+ * (credimus/verify.h). */
+enum { VERIFY_UNEXPECTED = 3 };
+
 #define VERIFY_BROKEN_BOUND_OPTION                                                                                   \
     {                                                                                                                \
         "allow-broken-bound", NULL,                                                                                  \
-            "accept a jury's verdicts even if its last spot check has found its bound broken", 0                     \
+            "accept verdicts although a track record is now over its bound, or a spot check has found that broken",  \
+            0                                                                                                        \
+    }
+#define VERIFY_REFUTED_OPTION                                                                                        \
+    { "allow-refuted", NULL, "accept a verdict that its answer contradicts, or whose topic or record has ended", 0 }
+#define VERIFY_CHECKER_OPTION                                                                                         \
+    {                                                                                                                 \
+        "checker", "NAME,...",                                                                                        \
+            "the members whose answers you trust alone: a topic's lone checkers, or one who answered the spot check", \
+            0                                                                                                         \
     }
 
 /* Runs it on these bytes instead of a file. The first argument names them in messages. `terms` has a gate's proofs and checkers. */

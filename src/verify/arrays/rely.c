@@ -33,27 +33,27 @@ static int rely_misuse(struct credimus_judgement *judgement, const char *fault, 
 }
 
 /* A demand that only a later release knows must not be dropped. */
-static bool rely_is_known(const struct credimus_reliance *reliance) {
-    enum {
-        SIZE_MAX_BYTES = 4096,
-        WAIVERS =
-            CREDIMUS_VALID_ONLY | CREDIMUS_ALLOW_UNPROMISED | CREDIMUS_ALLOW_PARTIAL | CREDIMUS_ALLOW_BROKEN_BOUND
-    };
-    if (reliance == NULL || reliance->size < sizeof *reliance || reliance->size > SIZE_MAX_BYTES) return false;
-    for (size_t i = sizeof *reliance; i < reliance->size; i++)
-        if (((const uint8_t *)reliance)[i] != 0) return false;
-    return (reliance->waivers & ~(uint32_t)WAIVERS) == 0;
+static bool rely_take(const struct credimus_reliance *given, struct credimus_reliance *ret_reliance) {
+    enum { SIZE_MIN_BYTES = offsetof(struct credimus_reliance, answers), SIZE_MAX_BYTES = 4096 };
+    if (given == NULL || given->size < SIZE_MIN_BYTES || given->size > SIZE_MAX_BYTES) return false;
+    for (size_t i = sizeof *given; i < given->size; i++)
+        if (((const uint8_t *)given)[i] != 0) return false;
+    *ret_reliance = (struct credimus_reliance){0};
+    memcpy(ret_reliance, given, given->size < sizeof *given ? SIZE_MIN_BYTES : sizeof *given);
+    return (given->size == SIZE_MIN_BYTES || given->size >= sizeof *given) &&
+           ret_reliance->waivers < 2 * CREDIMUS_ALLOW_REFUTED && ret_reliance->demands < 2 * CREDIMUS_DEMAND_NEWEST;
 }
 
 int credimus_rely(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
                   const struct credimus_reliance *reliance, void *scratch, size_t scratch_size,
                   struct credimus_judgement *judgement) {
-    struct rely_memory memory = {reliance, 0};
+    struct credimus_reliance taken;
+    struct rely_memory memory = {&taken, 0};
     if (judgement == NULL || judgement->size < sizeof *judgement) return CREDIMUS_MISUSE;
-    if (!rely_is_known(reliance))
+    if (!rely_take(reliance, &taken))
         return rely_misuse(judgement, "the reliance has a wrong size, or a field or a waiver of a later release", 0);
     if (reliance->now_us == 0) return rely_misuse(judgement, "the reliance lacks the time, in now_us", 0);
-    const int answer = library_rely(trust, slice_of(certificate, certificate_size), reliance, rely_repeat, &memory,
+    const int answer = library_rely(trust, slice_of(certificate, certificate_size), &taken, rely_repeat, &memory,
                                     scratch, scratch_size, judgement);
     if (memory.lacking_bytes == 0) return answer;
     return rely_misuse(judgement, "it takes more memory to compute the spot check again", memory.lacking_bytes);

@@ -484,6 +484,7 @@ static struct judge_terms library_terms_of(const struct credimus_reliance *relia
         .wants_whole = reliance->wants_whole != 0,
         .max_missing = reliance->max_missing,
         .checkers = reliance->checkers,
+        .wants_present = (reliance->demands & CREDIMUS_DEMAND_PRESENT) != 0,
         .proofs = {.table = {reliance->jury_table, reliance->jury_table_size},
                    .wants_kept = reliance->checked_since_s > 0,
                    .since_s = reliance->checked_since_s,

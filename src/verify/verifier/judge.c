@@ -172,6 +172,26 @@ static bool judge_table_end(const struct judge_hearing *hearing) {
                         "it lacks the count of its jury's cases");
 }
 
+/* An old table has an old count, which would hide all later rows. */
+static bool judge_table_is_present(const struct judge_hearing *hearing) {
+    const struct verify_result *result = hearing->result;
+    char date[RFC3339_BYTES];
+    if (result->claim != CLAIM_TABLE || !hearing->terms->wants_present || result->roster.rules < RULES_DOCKETS)
+        return true;
+    if (!result->table.is_counted)
+        return JUDGE_REFUSE(hearing, JUDGE_NOT_PRESENT, NULL,
+                            "the member's table lacks the signed count of the topic's cases");
+    if (result->table.sealed_later > 0 && result->table.until.number == result->table.after.number)
+        return JUDGE_REFUSE(hearing, JUDGE_NOT_PRESENT, NULL,
+                            "the member keeps back rows that the group has counted: #",
+                            .numbers = {result->table.sealed_later});
+    if (judge_is_ahead(hearing, result->state.time_us))
+        return judge_refuse_future(hearing, result->state.time_us, NULL);
+    return result->state.time_us + JUDGE_PROOF_AGE_US >= hearing->terms->now_us ||
+           JUDGE_REFUSE(hearing, JUDGE_NOT_PRESENT, NULL, "the member's count of the topic's cases dates from $",
+                        .texts = {rfc3339_put(result->state.time_us, RFC3339_SECONDS, date)});
+}
+
 static bool judge_table_gaps(const struct judge_hearing *hearing) {
     const struct verified_table *table = &hearing->result->table;
     const uint64_t most = hearing->terms->max_missing;
@@ -354,8 +374,8 @@ bool judge_accepts(const struct verify_result *result, const struct genesis *gen
                    const struct verify_policy *policy, const struct judge_terms *terms, uint8_t *scratch,
                    size_t scratch_bytes, struct judge_refusal *ret_refusal) {
     static bool (*const rules[])(const struct judge_hearing *hearing) = {
-        judge_verdict,    judge_promise,       judge_named_age,  judge_default_age,   judge_table_end,
-        judge_table_gaps, judge_checked_table, judge_own_checks, judge_proven_checks,
+        judge_verdict,          judge_promise,    judge_named_age,     judge_default_age, judge_table_end,
+        judge_table_is_present, judge_table_gaps, judge_checked_table, judge_own_checks,  judge_proven_checks,
     };
     struct judge_hearing hearing = {
         result, genesis, policy, terms, .scratch_bytes = scratch_bytes, .refusal = ret_refusal};

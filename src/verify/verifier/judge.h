@@ -20,6 +20,7 @@ enum judge_waiver {
     JUDGE_ALLOW_UNPROMISED = 2,
     JUDGE_ALLOW_PARTIAL = 4,
     JUDGE_ALLOW_BROKEN_BOUND = 8,
+    JUDGE_ALLOW_REFUTED = 16,
 };
 
 /* Computes a spot check again from its ballots, and judges its drawn cases from that second on. FINDING_NONE if the ballots don't give the
@@ -42,9 +43,13 @@ struct judge_terms {
     uint32_t waivers; /* of enum judge_waiver */
     bool wants_whole; /* a table may lack at most `max_missing` cases */
     uint64_t max_missing;
+    bool
+        wants_present; /* a table is a page of a stream: it has a fresh count, and a row if that has more; else JUDGE_NOT_PRESENT */
     const char *checkers; /* names with commas between them, of whom one must have answered a spot check; NULL: any */
     struct judge_proofs proofs;
 };
+
+#define JUDGE_NOT_PRESENT "NOT_PRESENT"
 
 enum { JUDGE_TEXT_BYTES = 256 };
 

@@ -1,0 +1,23 @@
+/* For commands that verify many certificates of one topic, one after another, as `credimus verify` does a single one. */
+#ifndef CMD_RELIANCE_H
+#define CMD_RELIANCE_H
+
+#include "cmd/verify/trusting.h"
+#include "verifier/judge.h"
+
+/* Large: hold it on the heap. Begin with zeros, load `trusting`, and end with trust_free. */
+struct reliance {
+    struct trusting trusting;
+    struct verify_policy policy;
+    struct judge_terms terms;
+    struct verify_result result; /* of the last certificate that has passed; it borrows from that */
+    struct judge_refusal refusal;
+    uint8_t scratch[CERTIFICATE_BYTES_MAX];
+};
+
+/* Returns false with a refusal. Retired keys stay shut out once a certificate has shown their successors. */
+bool reliance_accepts(struct reliance *reliance, struct slice file) MUST_USE;
+/* Prints the refusal of what has this name, and returns the exit status of `credimus verify`. */
+int reliance_refuse(const struct invocation *invocation, const char *name, const struct judge_refusal *refusal);
+
+#endif
