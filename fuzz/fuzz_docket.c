@@ -39,7 +39,7 @@ static void fuzz_docket_call(struct slice lines) {
 static void fuzz_docket_record(struct slice bytes) {
     struct reader reader = reader_of(bytes);
     struct verified_track track;
-    if (track_record_take(&reader, &track.terms, &track.record) != STATUS_OK) return;
+    if (track_record_take(&reader, MEMBERS_MIN, &track.terms, &track.record) != STATUS_OK) return;
     struct writer writer = writer_for(bytes.bytes);
     track_record_put(&writer, &track.terms, &track.record);
     require(writer.bytes <= TRACK_RECORD_BYTES_MAX);

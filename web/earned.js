@@ -9,6 +9,7 @@ export const REASON_TEXTS = {
   no_quorum: 'too few members reported before the deadline',
   weak_evidence: 'the evidence did not single out one hypothesis',
   over_bound: 'the record had more wrong or overdue verdicts than its bound allows',
+  unseen_rival: 'another hypothesis had too seldom been the answer',
   too_many_waiting: 'too many verdicts were waiting for their answers',
   low_credit: 'too few answers had confirmed such calls',
 };

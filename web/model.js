@@ -72,7 +72,7 @@ export const finding = object({
   covers: listOf(object({ subject: text, question: questionId }), COVERS_MAX),
 });
 
-export const reason = maybe(oneOf('no_quorum', 'weak_evidence', 'over_bound', 'too_many_waiting', 'low_credit'));
+export const reason = maybe(oneOf('no_quorum', 'weak_evidence', 'over_bound', 'too_many_waiting', 'low_credit', 'unseen_rival'));
 export const ballots = perMember({ vote: maybe(text), odds: count });
 const belief = object({
   list: maybe(finding), jury: maybe(object({ one_in: count, by_class: isTrue, odds: count, members: count })), ballots: maybe(ballots),

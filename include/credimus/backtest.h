@@ -16,8 +16,9 @@ extern "C" {
 int credimus_backtest_pack(const double *logliks, size_t questions, uint32_t hypotheses, uint8_t *reports,
                            size_t *bad_row, const char **fault);
 
-/* A truth is the index of a hypothesis, CREDIMUS_NO_ANSWER for an answer that becomes overdue, or this. */
+/* A truth is the index of a hypothesis, CREDIMUS_NO_ANSWER for an answer that becomes overdue, or one of these. */
 #define CREDIMUS_BACKTEST_UNKNOWN (-2) /* the checker says that it will never know */
+#define CREDIMUS_BACKTEST_OUTAGE  (-3) /* the truth is missing, for a reason that has nothing to do with it */
 
 struct credimus_backtest {
     size_t questions;
@@ -28,7 +29,7 @@ struct credimus_backtest {
     /* The topic's terms. 0 is the default. */
     uint32_t one_in;       /* 20 */
     uint32_t answer_every; /* 100: after so many questions their answers come, and those that don't are overdue */
-    uint32_t waiting_max;  /* 1,000 */
+    uint32_t waiting_max;  /* no such limit */
     uint32_t check_one_in; /* 1 */
 };
 

@@ -21,6 +21,7 @@ extern "C" {
 #define CREDIMUS_OVER_BOUND       3
 #define CREDIMUS_TOO_MANY_WAITING 4
 #define CREDIMUS_LOW_CREDIT       5
+#define CREDIMUS_UNSEEN_RIVAL     6
 
 /* A stable name such as "no_quorum", and a clause for people. Both are static, and empty for 0 or an unknown reason. */
 const char *credimus_track_reason_name(uint32_t reason);
@@ -34,7 +35,7 @@ struct credimus_track_counts {
     uint64_t mistaken;  /* verdicts for this hypothesis whose answer was another one */
     uint64_t overdue;   /* verdicts for it whose answer is late */
     uint64_t forfeited; /* verdicts for it that the checker could not answer */
-    uint32_t credit;    /* 0 to 100; a verdict takes 50 */
+    uint32_t credit;    /* 0 if it is below that; a verdict takes at least 20 */
 };
 
 /* The record as a question was sealed, or a table's last. An open question has only `one_in`. */
@@ -44,11 +45,11 @@ struct credimus_track {
     uint32_t reason;       /* of a single question; a table's rows have their own */
     uint32_t check_one_in; /* one question in so many is drawn to be answered */
     uint64_t waiting;      /* verdicts that await their answers, with the overdue ones */
-    uint64_t waiting_max;
+    uint64_t waiting_max;  /* 0: no such limit */
     uint64_t answer_within_us;
     uint64_t since_height, since_us;                                /* when this record began */
     struct credimus_track_counts of[CREDIMUS_TRACK_HYPOTHESES_MAX]; /* in the order of the findings' hypotheses */
-    char checker[CREDIMUS_NAME_SIZE];                               /* the member whose answers it rests on */
+    char checker[CREDIMUS_NAME_SIZE];                               /* its lone checker; empty if several vote */
     char text[CREDIMUS_TRACK_TEXT_SIZE]; /* the promise and the counts, in lines for people */
 };
 

@@ -17,12 +17,12 @@ from ._reading import Headings
 from ._sample import save_html
 from ._tracked import REASONS, Reason, RecordCounts, explain_question
 
-_UNKNOWN = -2
+_NO_TRUTH = {"?": -2, "outage": -3}
 _TEXT, _HTML, _TEXT_SIZE = 0, 1, 1_000_000
 
 
 class BacktestRow(NamedTuple):
-    """One question of a backtest. `truth` is "?" if nobody knows, and None if the answer is missing."""
+    """One question of a backtest. `truth` is "?" if nobody knows, "outage" if the reference was down, and None if the answer is missing."""
 
     subject: str
     status: Literal["decided", "undecided"]
@@ -61,7 +61,7 @@ class Backtest(Rows[BacktestRow]):
         save_html(path, self._html)
 
     def _row(self, case: int) -> BacktestRow:
-        outcome, truth = self._answer(case), (*self.hypotheses, "?", None)[self._truths[case]]
+        outcome, truth = self._answer(case), (*self.hypotheses, "outage", "?", None)[self._truths[case]]
         status: Literal["decided", "undecided"] = "undecided" if outcome is None else "decided"
         return BacktestRow(str(self.subjects[case]), status, outcome, REASONS[self._reasons[case]], truth)
 
@@ -101,9 +101,9 @@ def _pack(table: object, names: Names, place: str) -> "array[int]":
 def _truths_of(truths: object, names: Names) -> "array[int]":
     labels = listed(truths, "truths")
     places = {label: names.find(label) for label in set(labels) if not is_missing(label)}
-    if strangers := [label for label, place in places.items() if place is None and label != "?"]:
+    if strangers := [label for label, place in places.items() if place is None and label not in _NO_TRUTH]:
         raise ValueError(f"truths has {some(strangers)}, but the hypotheses are {some(names.texts)}")
-    codes = {label: _UNKNOWN if place is None else place for label, place in places.items()}
+    codes = {label: _NO_TRUTH[label] if place is None else place for label, place in places.items()}
     return array("b", [codes.get(label, NO_ANSWER) for label in labels])
 
 
@@ -121,7 +121,7 @@ def backtest(
     *,
     one_in: int = 20,
     answer_every: int = 100,
-    waiting_max: int = 1000,
+    waiting_max: int | None = None,
     check_one_in: int = 1,
     subjects: Iterable[object] | None = None,
 ) -> Backtest:
@@ -131,15 +131,17 @@ def backtest(
         logliks: A table for each sensor, in a mapping by name, a list, or an array of the shape (sensors, questions,
             hypotheses). Each has a row for each question, in the order of time. A frame's columns go by their names.
             A row that is None or all NaN is silence.
-        truths: The true hypothesis of each question. None becomes overdue, and "?" says that nobody knows.
+        truths: The true hypothesis of each question. None becomes overdue, "?" says that nobody knows, and "outage" that the reference was down.
         hypotheses: 2 to 16 names.
         one_in: At most 1 in so many questions with each truth may get a wrong verdict.
         answer_every: The answers come after so many questions.
-        waiting_max: There is no verdict while so many await their answers.
+        waiting_max: There is no verdict while so many await their answers. Default: no such limit.
         check_one_in: Only one question in so many is drawn to be answered.
         subjects: The questions' names. By default they are pandas' index, or else numbers from 0.
     """
-    terms = {"one_in": one_in, "answer_every": answer_every, "waiting_max": waiting_max, "check_one_in": check_one_in}
+    terms = {"one_in": one_in, "answer_every": answer_every, "check_one_in": check_one_in}
+    if waiting_max is not None:
+        terms["waiting_max"] = waiting_max
     for term, value in terms.items():
         if not isinstance(value, Integral) or not 0 < value < 1 << 32:
             raise ValueError(f"{term}: expected a whole number above 0, not {value!r}")

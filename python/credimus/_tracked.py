@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from ._library import library
 
-Reason: TypeAlias = Literal["no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit"]
+Reason: TypeAlias = Literal["no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit", "unseen_rival"]
 """Why a sealed question has no verdict."""
 
 REASONS: tuple[Reason | None, ...] = (None, *get_args(Reason))  # by libcredimus' numbers

@@ -16,14 +16,16 @@
 #include "wire/field.h"
 #include "wire/terms.h"
 
-enum { OPTION_TOPIC, OPTION_FROM, OPTION_DUE, OPTION_CORRECT, OPTION_ACK, OPTION_GUIDE };
+enum { OPTION_TOPIC, OPTION_FROM, OPTION_DUE, OPTION_CORRECT, OPTION_ACK, OPTION_CONTRADICT, OPTION_GUIDE };
 
 static const struct option_spec options[] = {
     {"topic", "NAME", "the topic of questions; required", 0},
     {"from", "FILE", "a table with each question's subject and its truth, or - for standard input", 0},
     {"due", NULL, "only list the questions that await an answer, as a table to fill in", 0},
-    {"correct", NULL, "replace earlier answers, until the topic's --answer-within has passed", 0},
+    {"correct", NULL, "replace your earlier answers, up to three times, until the topic's --answer-within has passed",
+     0},
     {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
+    {"contradict", NULL, "send the file even if it contradicts three quarters of ten or more calls", 0},
     GUIDE_OPTION_SPECS,
     {0},
 };
@@ -34,10 +36,9 @@ enum { ANSWER_NAMED_MAX = 50, ANSWER_CALLS_MIN = 10 };
 /* Due questions. */
 
 static void answer_print_due(void *count, json_t *due) {
-    const char *subject = reply_text(due, "subject", NULL);
+    const char *subject = reply_text(due, "subject", reply_text(due, "question", ""));
     size_t *unnamed = count;
-    *unnamed += subject == NULL;
-    if (subject == NULL) return;
+    *unnamed += !json_is_string(json_object_get(due, "subject"));
     char cleaned[3 * SUBJECT_BYTES_MAX];
     case_table_put_cell(
         stdout, slice_of_text(isatty(STDOUT_FILENO) ? screen_cleaned(subject, cleaned, sizeof cleaned) : subject));
@@ -61,7 +62,7 @@ static enum status answer_list_due(struct importer *importer, const char *topic)
     if (unnamed > 0)
         importer_note(
             importer,
-            "warning: %zu more are due, whose subjects this member's log lacks; list them at a member that retains more",
+            "warning: this member's log lacks the subjects of %zu, so their ids stand in place of them; list them at a member that retains more, or answer them with outage",
             unnamed);
     return STATUS_OK;
 }
@@ -76,7 +77,8 @@ struct answer_file {
 static enum status answer_take_row(void *context, const struct track_row *row, struct blame *ret_blame) {
     const struct answer_file *file = context;
     (void)ret_blame;
-    const struct slice truth = row->truth >= 0 ? vote_hypothesis(file->hypotheses, (uint32_t)row->truth)
+    const struct slice truth = row->truth >= 0              ? vote_hypothesis(file->hypotheses, (uint32_t)row->truth)
+                               : row->truth == TRUTH_OUTAGE ? slice_of_text(TRUTH_OUTAGE_WORD)
                                : row->truth == TRACK_ROW_STRANGER ? row->written
                                                                   : slice_of(NULL, 0);
     answering_add(file->answering, row->line, row->subject, truth);
@@ -117,15 +119,19 @@ static void answer_print_totals(const json_t *outcome) {
     (void)putchar('\n');
 }
 
-/* They are sent all the same, since a checker who held back bad news would void the promise. */
-static void answer_warn_of_slip(const struct answering *answering) {
+/* A correction can't give back the credit that a swapped column has cost. Until they are sent, those verdicts wait, which is safe. */
+static enum status answer_hold_back_slip(struct answering *answering) {
+    if (answering->count < ANSWER_CALLS_MIN) return STATUS_OK;
+    answering->is_dry_run = true;
+    TRY(answering_send(answering));
+    answering->is_dry_run = false;
     const long long calls = reply_whole(answering->outcome, "calls"),
                     contradicted = reply_whole(answering->outcome, "contradicted");
-    if (calls < ANSWER_CALLS_MIN || 4 * contradicted < 3 * calls) return;
-    importer_note(
-        answering->importer,
-        "warning: these answers contradict %lld of %lld calls. They count, since the sensors may have failed. "
-        "If the column of answers has slipped or is swapped, mend the file and run this again with --correct, before the topic's --answer-within has passed",
+    if (calls < ANSWER_CALLS_MIN || 4 * contradicted < 3 * calls) return STATUS_OK;
+    return importer_fail(
+        answering->importer, STATUS_CONFLICT,
+        "these answers contradict %lld of %lld calls, so none was sent. "
+        "See whether the column of answers has slipped or is swapped. If it is right, the sensors have failed: send it with --contradict",
         contradicted, calls);
 }
 
@@ -143,7 +149,6 @@ static int answer_report(const struct engine_run *run, const struct answering *a
         if (!is_reached)
             importer_note(answering->importer, "stored, but not all %s yet (see: credimus status)", answering->ack);
     }
-    answer_warn_of_slip(answering);
     return is_reached && json_array_size(refused) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
@@ -163,6 +168,8 @@ static int answer_submit(struct engine_run *run, const json_t *topic) {
                       strcmp(invocation->arguments[2], "?") == 0 ? slice_of(NULL, 0)
                                                                  : slice_of_text(invocation->arguments[2]));
     input_free(&input);
+    if (status == STATUS_OK && !option_given(invocation, OPTION_CONTRADICT))
+        status = answer_hold_back_slip(&answering);
     if (status == STATUS_OK) status = answering_send(&answering);
     const int code = status == STATUS_OK ? answer_report(run, &answering, from != NULL ? input.name : NULL)
                                          : engine_exit(run, status);
@@ -210,7 +217,7 @@ static int answer_check_options(const struct invocation *invocation) {
         return command_misuse(invocation, "a subject has 1 to %d bytes, and no control character", SUBJECT_BYTES_MAX);
     for (uint32_t option = OPTION_CORRECT; options[option].name != NULL; option++)
         if (option_given(invocation, option) && !option_given(invocation, OPTION_FROM) &&
-            (!is_typed || option >= OPTION_GUIDE))
+            (!is_typed || option >= OPTION_CONTRADICT))
             return command_misuse(invocation, "--%s does not go with %s", options[option].name,
                                   is_typed ? "a single answer" : "--due");
     const int code = option_word(invocation, OPTION_ACK, evidence_acks, "committed", &ack);
@@ -233,9 +240,9 @@ static int answer_run(const struct invocation *invocation) {
 const struct command command_answer = {
     .name = "answer",
     .arguments = "MEMBER_DIR [SUBJECT TRUTH]",
-    .help = "As a topic's checker, tell the group the truth about its questions",
+    .help = "As one of a topic's checkers, tell the group the truth about its questions",
     .more =
-        "TRUTH is one of the topic's hypotheses, or ? if you will never know; that counts against a verdict for good.\n"
+        "TRUTH is one of the topic's hypotheses; or outage, if your reference was down; or ? if you will never know. It is your vote, and enough votes make the answer.\n"
         "A question can be answered once it is sealed. In a file, refused rows are named, and the rest is sent.",
     .options = options,
     .arguments_min = 1,

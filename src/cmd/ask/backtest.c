@@ -39,7 +39,7 @@ static const struct option_spec backtest_options[] = {
     {"answers", "FILE", "what was true of each question; \"?\" if nobody knows", 0},
     {"one-in", "K", "at most 1 in K of the questions with each truth may get a wrong verdict (default 20)", 0},
     {"answer-every", "N", "the answers come after every N questions (default 100)", 0},
-    {"waiting-max", "N", "no verdict while N verdicts await their answers (default 1000)", 0},
+    {"waiting-max", "N", "no verdict while N verdicts await their answers (default: no such limit)", 0},
     {"check-one-in", "S", "only one question in S is drawn to be answered (default 1)", 0},
     {"hypotheses", "A,B,...", "the hypotheses (default: the first file's columns)", 0},
     {"output", "FILE", "write each question's verdict, as CSV", 'o'},
@@ -59,7 +59,7 @@ struct backtest_job {
 
 /* The table. */
 
-enum { BACKTEST_TRUTHS = TRACK_HYPOTHESES_MAX - CREDIMUS_BACKTEST_UNKNOWN, BACKTEST_BLOCKS = 16 };
+enum { BACKTEST_TRUTHS = TRACK_HYPOTHESES_MAX - CREDIMUS_BACKTEST_OUTAGE, BACKTEST_BLOCKS = 16 };
 
 /* A row is its subject and one of a few endings, which are written once. Blocks of rows are written side by side, each into room that is
  * surely enough, since a stream that grows would copy and clear the table several times. */
@@ -79,7 +79,9 @@ static void backtest_write_ending(const struct backtest_job *job, size_t at, str
     (void)fputs(verdict >= 0 ? ",decided," : ",undecided,", out);
     if (verdict >= 0) case_table_put_cell(out, job->hypotheses[verdict]);
     (void)fprintf(out, ",%s,%s", verdict >= 0 ? "" : track_reason_name(job->reasons[at]),
-                  truth == CREDIMUS_BACKTEST_UNKNOWN ? "?" : "");
+                  truth == CREDIMUS_BACKTEST_UNKNOWN  ? TRUTH_UNKNOWN_WORD
+                  : truth == CREDIMUS_BACKTEST_OUTAGE ? TRUTH_OUTAGE_WORD
+                                                      : "");
     if (truth >= 0) case_table_put_cell(out, job->hypotheses[truth]);
     (void)fputc('\n', out);
     MUST(fclose(out));
@@ -88,7 +90,7 @@ static void backtest_write_ending(const struct backtest_job *job, size_t at, str
 static struct backtest_ending *backtest_ending_of(struct backtest_table *table, size_t at) {
     const struct backtest_job *job = table->job;
     const int fate = job->verdicts[at] >= 0 ? TRACK_REASONS + job->verdicts[at] : job->reasons[at];
-    return &table->endings[fate * BACKTEST_TRUTHS + job->logbook.truths[at] - CREDIMUS_BACKTEST_UNKNOWN];
+    return &table->endings[fate * BACKTEST_TRUTHS + job->logbook.truths[at] - CREDIMUS_BACKTEST_OUTAGE];
 }
 
 static size_t backtest_block_begin(const struct backtest_table *table, size_t block) {
@@ -147,10 +149,10 @@ static void backtest_put_json(struct text *json, const struct backtest_job *job)
     char remarks[BACKTEST_REMARKS_BYTES_MAX];
     struct prose prose = {writer_of(remarks, sizeof remarks), .is_plain = true};
     text_format(json,
-                "{\"questions\": %zu, \"decided\": %ju, \"unanswered\": %ju, \"unknown\": %ju, "
+                "{\"questions\": %zu, \"decided\": %ju, \"unanswered\": %ju, \"unknown\": %ju, \"outages\": %ju, "
                 "\"terms\": {\"answer_every\": %u, \"waiting_max\": %u, \"check_one_in\": %u}, \"reasons\": {",
                 record->terms.questions, record->reasons[REASON_NONE], record->unanswered, record->unknown,
-                record->terms.answer_every, record->terms.waiting_max, record->terms.check_one_in);
+                record->outages, record->terms.answer_every, record->terms.waiting_max, record->terms.check_one_in);
     for (enum track_reason reason = REASON_NO_QUORUM; reason < TRACK_REASONS; reason++)
         text_format(json, "\"%s\": %ju%s", track_reason_name(reason), record->reasons[reason],
                     reason + 1 < TRACK_REASONS ? ", " : "}, \"remarks\": [");

@@ -58,14 +58,17 @@ static void record_report_take_point(const json_t *json, struct track_point *ret
 }
 
 static struct track_counts record_report_counts(const json_t *json) {
-    return (struct track_counts){
-        .answered = record_report_field(json, "answered"),
-        .wrong = record_report_field(json, "wrong"),
-        .right = record_report_field(json, "right"),
-        .mistaken = record_report_field(json, "mistaken"),
-        .overdue = record_report_field(json, "overdue"),
-        .forfeited = record_report_field(json, "forfeited"),
-        .credit = (uint32_t)record_report_count(json_object_get(json, "credit"), TRACK_CREDIT_MAX)};
+    return (struct track_counts){.answered = record_report_field(json, "answered"),
+                                 .wrong = record_report_field(json, "wrong"),
+                                 .right = record_report_field(json, "right"),
+                                 .mistaken = record_report_field(json, "mistaken"),
+                                 .overdue = record_report_field(json, "overdue"),
+                                 .forfeited = record_report_field(json, "forfeited"),
+                                 .credit = json_integer_value(json_object_get(json, "credit")),
+                                 .awaited = record_report_field(json, "awaited"),
+                                 .excused = record_report_field(json, "excused"),
+                                 .confirmed = record_report_field(json, "confirmed"),
+                                 .staked = record_report_field(json, "staked")};
 }
 
 static bool record_report_take(const json_t *json, struct record_report *taken) {
@@ -78,7 +81,8 @@ static bool record_report_take(const json_t *json, struct record_report *taken) 
     track->record = (struct track_record){.since_height = 1, /* it is not shown, and a backtest has none */
                                           .since_us = record_report_time(json_object_get(json, "since")),
                                           .waiting = record_report_field(json, "waiting"),
-                                          .hypotheses_count = (uint32_t)count};
+                                          .hypotheses_count = (uint32_t)count,
+                                          .has_stakes = json_is_true(json_object_get(json, "stakes"))};
     track->one_in = (uint32_t)record_report_count(json_object_get(json, "one_in"), ONE_IN_MAX);
     track->answers = record_report_field(json, "answers");
     for (size_t h = 0; h < count; h++) {
@@ -100,7 +104,7 @@ static bool record_report_take(const json_t *json, struct record_report *taken) 
         .checker = record_report_text(json_object_get(json, "checker")),
         .check_one_in =
             (uint32_t)record_report_count(json_object_get(terms, "check_one_in"), TRACK_CHECK_ONE_IN_MAX)};
-    return track->one_in > 0 && taken->report.view.waiting_max > 0 && track_record_valid(&track->record) == STATUS_OK;
+    return track->one_in > 0 && track_record_valid(&track->record) == STATUS_OK;
 }
 
 /* A line for each sentence, or for each trouble. */

@@ -35,14 +35,49 @@ static void topic_print_checkers(const json_t *checkers) {
     (void)printf(" ends without a table.\n  Each vote also shows how sure its model is.\n");
 }
 
-static void topic_print_checker(const json_t *topic) {
-    const long long one_in = reply_whole(topic, "check_one_in");
-    (void)printf("  Verdicts are earned from a track record. %s answers ",
-                 screen_name(reply_text(topic, "checker", "?")));
+static void topic_print_role(const json_t *names) {
+    if (json_is_array(names))
+        topic_print_names(names, ", ");
+    else
+        (void)printf("all members");
+}
+
+static void topic_print_period(const json_t *topic) {
+    if (reply_whole(topic, "period") == 0) return;
+    (void)printf("  A question is one period of ");
+    number_view_print_duration((double)reply_whole(topic, "period"));
+    if (reply_whole(topic, "period_offset") > 0) {
+        (void)printf(", offset by ");
+        number_view_print_duration((double)reply_whole(topic, "period_offset"));
+        (void)printf(",");
+    }
+    (void)printf(" of one asset. Its subject is ASSET/TIME, or the time alone, with the period's start in UTC.\n");
+}
+
+static void topic_print_roles(const json_t *topic) {
+    const json_t *roles = json_object_get(topic, "roles");
+    const long long one_in = reply_whole(topic, "check_one_in"), needed = reply_whole(roles, "answers_needed");
+    (void)printf("  Verdicts are earned from a track record. ");
+    if (reply_text(topic, "checker", NULL) != NULL) {
+        (void)printf("%s answers ", screen_name(reply_text(topic, "checker", "?")));
+    } else {
+        (void)printf("The checkers are ");
+        topic_print_role(json_object_get(roles, "checkers"));
+        (void)printf(", and %lld of them must %s ", needed, needed == 1 ? "answer" : "agree on");
+    }
     (void)(one_in > 1 ? printf("one drawn question in %lld", one_in) : printf("each question"));
     (void)printf(" within ");
     number_view_print_duration(json_number_value(json_object_get(topic, "answer_within")));
-    (void)printf(", and at most %lld verdicts wait for that.\n", reply_whole(topic, "waiting_max"));
+    if (reply_whole(topic, "waiting_max") > 0)
+        (void)printf(", and at most %lld verdicts wait for that", reply_whole(topic, "waiting_max"));
+    (void)printf(".\n");
+    if (json_is_true(json_object_get(roles, "trusted_alone")))
+        (void)printf(
+            "  Liars alone could make such answers, so from then on, readers must name whom they trust with --checker.\n");
+    if (!json_is_array(json_object_get(roles, "stations"))) return;
+    (void)printf("  The stations are ");
+    topic_print_role(json_object_get(roles, "stations"));
+    (void)printf(".\n");
 }
 
 /* The Traffic Light Protocol's words for who may get the results. */
@@ -83,10 +118,12 @@ static void topic_print_terms(const json_t *topic) {
     const char *kind = reply_text(topic, "kind", "list");
     bool is_list = strcmp(kind, "list") == 0;
     topic_print_purpose(topic, kind);
-    if (strcmp(kind, "question") == 0)
-        topic_print_checker(topic);
-    else if (!is_list)
+    if (strcmp(kind, "question") == 0) {
+        topic_print_period(topic);
+        topic_print_roles(topic);
+    } else if (!is_list) {
         round_view_print_topic(topic);
+    }
     witness_view_print_terms(topic);
     topic_print_checkers(json_object_get(topic, "checkers"));
     terms_view_print(topic);
@@ -117,7 +154,7 @@ static void topic_print_loss(const json_t *topic) {
     if (strcmp(reply_text(topic, "kind", "list"), "list") == 0)
         (void)printf("The end of %s drops its %lld entries, and the reports on %lld subjects.\n", name,
                      reply_whole(topic, "listed"), reply_whole(topic, "subjects"));
-    else if (json_object_get(topic, "checker") != NULL)
+    else if (strcmp(reply_text(topic, "kind", "list"), "question") == 0)
         (void)printf(
             "The end of %s drops its track record for good, with its open and waiting questions and its tables.\n"
             "To keep a table, save it first: credimus certificate MEMBER_DIR --topic %s --after 0 -o FILE\n",
@@ -153,6 +190,22 @@ static void topic_warn_of_end(const json_t *all, const json_t *proposal, const c
     if (topic != NULL && json_is_true(json_object_get(topic_resolve(all, proposal), "end")) &&
         strcmp(name, TOPIC_THREATS) != 0)
         topic_print_loss(topic);
+}
+
+/* Once it is adopted, a proposal's warning is gone, so whoever casts the last vote would never see it. */
+static void topic_warn_of_last_vote(const json_t *all, const json_t *proposal, const char *name) {
+    const json_t *waiting = json_object_get(all, "proposals"), *meant = topic_resolve(all, proposal);
+    char warning[512];
+    if (json_object_get(proposal, "withdraw") != NULL || json_object_get(proposal, "end") != NULL) return;
+    for (size_t i = 0; i < json_array_size(waiting); i++) {
+        const json_t *one = json_array_get(waiting, i);
+        if (strcmp(reply_text(one, "topic", ""), name) != 0 || (meant != proposal && meant != one) ||
+            (json_int_t)json_array_size(json_object_get(one, "votes")) + 1 < reply_whole(one, "needed"))
+            continue;
+        if (screen_cleaned(reply_text(one, "warning", ""), warning, sizeof warning)[0] != '\0')
+            (void)printf("Warning: one more vote adopts the proposal %s, and %s.\n",
+                         screen_name(reply_text(one, "proposal", "?")), warning);
+    }
 }
 
 static void topic_print_proposed(const json_t *proposal) {
@@ -271,6 +324,7 @@ static int topic_post(const struct invocation *invocation, struct client *client
     const json_t *meant = topic_resolve(all, proposal),
                  *checkers = json_object_get(json_object_get(meant, "checkers"), "members");
     topic_warn_of_end(all, proposal, invocation->arguments[1]);
+    topic_warn_of_last_vote(all, proposal, invocation->arguments[1]);
     if (all != NULL && (checkers != NULL || json_is_true(json_object_get(meant, "end"))))
         lapse_warn_of_checkers(client, invocation->arguments[1], checkers);
     json_decref(all);
@@ -309,6 +363,10 @@ enum {
     OPTION_NO_EARLY,
     OPTION_DEADLINE,
     OPTION_CHECKERS,
+    OPTION_ANSWERS_NEEDED,
+    OPTION_STATIONS,
+    OPTION_NEW_RECORD,
+    OPTION_WAITING_MAX,
     OPTION_SECRET,
     OPTION_TOLERANCE,
     OPTION_HYPOTHESES,
@@ -316,6 +374,7 @@ enum {
     OPTION_LIFETIME,
     OPTION_WINDOW,
     OPTION_PERIOD,
+    OPTION_PERIOD_OFFSET,
     OPTION_CHECK_LIMIT,
     OPTION_ANSWER_WITHIN,
     OPTION_FIRST_PLAIN
@@ -336,22 +395,32 @@ static const struct option_spec topic_options[] = {
     {"no-early", NULL, "of a calibrated jury: it waits for all, as in a new jury", 0},
     {"deadline", "TIME|none",
      "of a calibrated jury or questions: a begun one gets its row by then, even without a quorum (none; 1d)", 0},
-    {"checkers", "NAME,...", "of a calibrated jury: the members who may spot-check it; only a new jury can get some",
+    {"checkers", "NAME,...|all",
+     "of questions: the members who vote on the answers (all); of a calibrated jury: those who may spot-check it, and only a new jury can get some",
      0},
+    {"answers-needed", "N|auto",
+     "of questions: how many checkers must agree on an answer (auto: one more than may lie)", 0},
+    {"stations", "NAME,...|all", "of questions: the members who report; nobody waits for the others (all)", 0},
+    {"new-record", NULL, "of questions: forget the track record, and begin afresh", 0},
+    {"waiting-max", "N|none", "of questions: verdicts pause while so many await their answers (none)", 0},
     {"secret", NULL, "of a new jury: ballots stay secret until voting has closed", 0},
     {"tolerance", "NUMBER|PERCENT", "of a series: how far honest readings may be apart, like 0.5 or 2%", 0},
     {"hypotheses", "A,B,...", "of a new list, jury or topic of questions (malicious,benign; pass,fail)", 0},
     {"prior", "P,...", "their probabilities before any report (equal)", 0},
     {"lifetime", "TIME", "how long a report counts, or waits for the others (180d; 30d; 7d)", 0},
-    {"window", "TIME", "how long the last members are waited for, after a quorum (10m; in a series, 30s)", 0},
-    {"period", "TIME", "of a new series: the length of a round (1m)", 0},
+    {"window", "TIME",
+     "how long the last members are waited for, after a quorum (10m, or half a period if that is less; in a series, 30s)",
+     0},
+    {"period", "TIME",
+     "of a new series: the length of a round (1m); of a new topic of questions: each question is one such period of one asset (none)",
+     0},
+    {"period-offset", "TIME", "of questions: periods begin this long after their multiples since 1970 in UTC (0)", 0},
     {"check-limit", "TIME", "with checkers: a spot check lapses unless it is final after this time (7d)", 0},
     {"answer-within", "TIME",
      "of questions: an answer is overdue after this time, and can be corrected until then (7d)", 0},
     {"kind", "list|jury|series|question", "of a new topic (list)", 0},
-    {"checker", "NAME", "of questions: the member that tells the group the truth afterwards", 0},
-    {"check-one-in", "S", "of questions: only one in S is drawn for an answer (1)", 0},
-    {"waiting-max", "N", "of questions: verdicts pause while so many await their answers (1000)", 0},
+    {"checker", "NAME", "of questions: one member that gives all answers, whom readers must then trust", 0},
+    {"check-one-in", "S", "with --checker: only one question in S is drawn for an answer (1)", 0},
     {"unit", "UNIT", "of a new series (none)", 0},
     {"decimals", "N", "of a new series (3)", 0},
     {"cap", "NATS", "the most that one member's reports can count, or the worth of a vote (2.298; 1.386)", 0},
@@ -422,18 +491,40 @@ static void topic_add_timing(const struct invocation *invocation, json_t *propos
                               topic_sets_deadline(invocation) ? option_text(invocation, OPTION_DEADLINE, NULL) : "0");
 }
 
+/* NULL if the option is not given. */
+static json_t *topic_names(const struct invocation *invocation, uint32_t option) {
+    const char *names = option_text(invocation, option, NULL);
+    return names != NULL && strcmp(names, "all") == 0 ? json_null() : evidence_list(names, ',');
+}
+
 static void topic_add_checkers(const struct invocation *invocation, json_t *proposal) {
     if (!option_given(invocation, OPTION_CHECKERS) && !option_given(invocation, OPTION_CHECK_LIMIT)) return;
-    json_t *checkers =
-        json_pack("{s:o*}", "members", evidence_list(option_text(invocation, OPTION_CHECKERS, NULL), ','));
+    json_t *checkers = json_pack("{s:o*}", "members", topic_names(invocation, OPTION_CHECKERS));
     evidence_set_duration(checkers, "time_limit", option_text(invocation, OPTION_CHECK_LIMIT, NULL));
     MUST(json_object_set_new(proposal, "checkers", checkers));
 }
 
+static void topic_set_count(json_t *proposal, const char *field, const char *text, const char *word_for_null) {
+    if (text != NULL && strcmp(text, word_for_null) == 0)
+        MUST(json_object_set_new(proposal, field, json_null()));
+    else
+        evidence_set_text(proposal, field, text);
+}
+
+static void topic_add_track_terms(const struct invocation *invocation, json_t *proposal) {
+    topic_set_count(proposal, "answers_needed", option_text(invocation, OPTION_ANSWERS_NEEDED, NULL), "auto");
+    topic_set_count(proposal, "waiting_max", option_text(invocation, OPTION_WAITING_MAX, NULL), "none");
+    if (option_given(invocation, OPTION_STATIONS))
+        MUST(json_object_set_new(proposal, "stations", topic_names(invocation, OPTION_STATIONS)));
+    if (option_given(invocation, OPTION_NEW_RECORD)) MUST(json_object_set_new(proposal, "new_record", json_true()));
+    evidence_set_duration(proposal, "period_offset", option_text(invocation, OPTION_PERIOD_OFFSET, NULL));
+    evidence_set_duration(proposal, "answer_within", option_text(invocation, OPTION_ANSWER_WITHIN, NULL));
+}
+
 static int topic_run_propose(const struct invocation *invocation) {
     static const char *const plain[] = {
-        "kind",      "checker",     "check_one_in", "waiting_max",      "unit",   "decimals", "cap", "rho",
-        "decide_at", "min_support", "min_margin",   "min_contributors", "marking"};
+        "kind", "checker",   "check_one_in", "unit",       "decimals",         "cap",
+        "rho",  "decide_at", "min_support",  "min_margin", "min_contributors", "marking"};
     json_t *proposal;
     uint64_t duration_us;
     for (uint32_t option = OPTION_LIFETIME; option <= OPTION_ANSWER_WITHIN; option++)
@@ -467,7 +558,7 @@ static int topic_run_propose(const struct invocation *invocation) {
     }
     for (uint32_t option = OPTION_LIFETIME; option <= OPTION_PERIOD; option++)
         evidence_set_duration(proposal, topic_options[option].name, option_text(invocation, option, NULL));
-    evidence_set_duration(proposal, "answer_within", option_text(invocation, OPTION_ANSWER_WITHIN, NULL));
+    topic_add_track_terms(invocation, proposal);
     for (uint32_t i = 0; i < sizeof plain / sizeof plain[0]; i++)
         evidence_set_text(proposal, plain[i], option_text(invocation, OPTION_FIRST_PLAIN + i, NULL));
     return topic_send(invocation, proposal);

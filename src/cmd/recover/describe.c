@@ -86,7 +86,8 @@ static void print_reveal(FILE *out, const struct item *item) {
 }
 
 static const char *describe_truth_kind(const struct item_truth *truth) {
-    if (truth->value < TRUTH_UNKNOWN) return truth->value == TRUTH_DRAWN ? "drawn" : "passed_over";
+    if (truth_is_draw(truth->value)) return truth->value == TRUTH_DRAWN ? "drawn" : "passed_over";
+    if (truth->value == TRUTH_OUTAGE) return TRUTH_OUTAGE_WORD;
     return truth->is_correction ? "correction" : "truth";
 }
 

@@ -29,7 +29,8 @@ json_t *track_shown_json(const struct verify_result *result) {
     json_t *hypotheses = json_array();
     for (uint32_t h = 0; h < record->hypotheses_count; h++)
         MUST(json_array_append_new(hypotheses, track_shown_counts(result->belief.hypotheses[h], &record->of[h])));
-    return json_pack("{s:o, s:i, s:i, s:f, s:i, s:{s:I, s:s}, s:I, s:o}", "checker", shown_string(terms->checker),
+    return json_pack("{s:o, s:i, s:i, s:f, s:i, s:{s:I, s:s}, s:I, s:o}", "checker",
+                     track_lone_checker(terms).bytes > 0 ? shown_string(track_lone_checker(terms)) : json_null(),
                      "one_in", (int)result->belief.terms.one_in, "check_one_in", (int)terms->check_one_in,
                      "answer_within", (double)terms->answer_within_us / 1e6, "waiting_max", (int)terms->waiting_max,
                      "since", "height", (json_int_t)record->since_height, "time",

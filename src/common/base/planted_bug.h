@@ -52,6 +52,8 @@
     X(LAPSED_CASE_NOT_COUNTED, lapsed_case_not_counted)                                                              \
     X(LEAD_NOT_TRIMMED, lead_not_trimmed)                                                                            \
     X(OVERDUE_ANSWER_IS_FREE, overdue_answer_is_free)                                                                \
+    X(LATE_ANSWER_EARNS_CREDIT, late_answer_earns_credit)                                                            \
+    X(ONE_VOTE_IS_AN_ANSWER, one_vote_is_an_answer)                                                                  \
     X(LATE_SECRET_TAKEN, late_secret_taken)                                                                          \
     X(MINORITY_CERTIFIES_TABLE, minority_certifies_table)                                                            \
     X(EVERY_SECRET_AWAITED, every_secret_awaited)                                                                    \

@@ -88,12 +88,15 @@
     X(WANTS_HYPOTHESES, "this question takes evidence for a hypothesis, not a number")                               \
     X(UNKNOWN_TOPIC, "no such topic")                                                                                \
     X(WANTS_VOTE, "this topic is a jury: it takes a vote for one of its hypotheses, or an abstention")               \
-    X(NOT_CHECKER, "only the topic's checker can answer its questions")                                              \
+    X(NOT_CHECKER, "only the topic's checkers can answer its questions")                                             \
     X(NOT_SEALED, "the question still takes reports: it can be answered once it is sealed")                          \
     X(NOT_DUE, "no answer is due for this question")                                                                 \
     X(UNKNOWN_HYPOTHESIS, "no such hypothesis")                                                                      \
     X(ANSWERED, "the question already has another answer")                                                           \
-    X(WIDE_ENCODING, "the text is UTF-16; save it as UTF-8")
+    X(WIDE_ENCODING, "the text is UTF-16; save it as UTF-8")                                                         \
+    X(NOT_STATION, "only the topic's stations can report on its questions")                                          \
+    X(CORRECTED_ENOUGH, "a checker can correct its answer to a question only three times")                           \
+    X(WANTS_PERIOD, "this topic has a period, so a subject is ASSET/TIME or TIME, with the start of a period in UTC")
 
 enum status {
 #define STATUS_ENUM(code, text) STATUS_##code,

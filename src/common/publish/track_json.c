@@ -19,9 +19,11 @@ static void track_json_put_hypothesis(struct text *text, const struct track_view
     text_format(text,
                 ", \"answered\": %" PRIu64 ", \"right\": %" PRIu64 ", \"wrong\": %" PRIu64 ", \"undecided\": %" PRIu64
                 ", \"mistaken\": %" PRIu64 ", \"overdue\": %" PRIu64 ", \"forfeited\": %" PRIu64
-                ", \"credit\": %" PRIu32 ", \"within_bound\": %s, \"held_back\": ",
+                ", \"awaited\": %" PRIu64 ", \"excused\": %" PRIu64 ", \"confirmed\": %" PRIu64
+                ", \"staked\": %" PRIu64 ", \"credit\": %" PRId64 ", \"within_bound\": %s, \"held_back\": ",
                 counts->answered, counts->right, counts->wrong, counts->answered - counts->right - counts->wrong,
-                counts->mistaken, counts->overdue, counts->forfeited, counts->credit,
+                counts->mistaken, counts->overdue, counts->forfeited, counts->awaited, counts->excused,
+                counts->confirmed, counts->staked, counts->credit,
                 track_errors_are_within(track_record_errors(&track->record, h), track->one_in) ? "true" : "false");
     if (reason == REASON_NONE)
         text_put_text(text, "null");
@@ -81,8 +83,8 @@ static void track_json_put_history(struct text *text, const struct track_view *v
 
 void track_json_put(struct text *text, const struct track_view *view) {
     const struct track *track = view->track;
-    text_format(text, "\"one_in\": %" PRIu32 ", \"since\": {\"height\": %" PRIu64, track->one_in,
-                track->record.since_height);
+    text_format(text, "\"one_in\": %" PRIu32 ", \"stakes\": %s, \"since\": {\"height\": %" PRIu64, track->one_in,
+                track->record.has_stakes ? "true" : "false", track->record.since_height);
     check_json_put_time(text, "time", track->record.since_us);
     text_format(text,
                 "}, \"answers\": %" PRIu64 ", \"due\": %" PRIu64 ", \"waiting\": %" PRIu64 ", \"missed\": %" PRIu64

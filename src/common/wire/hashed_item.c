@@ -43,7 +43,7 @@ uint64_t hashed_item_key(const struct hashed_item *hashed) {
     case ITEM_LEVEL: return hashed_key_of_number(item->kind, 0); /* one at a time, whatever it says */
     case ITEM_CLOSE_FAMILY: return hashed_key_of_name(item->kind, item->close_family.family);
     case ITEM_TRUTH: /* one answer to a question at a time, beside its draw */
-        if (item->truth.value < TRUTH_UNKNOWN) break;
+        if (truth_is_draw(item->truth.value)) break;
         return hashed_key_of(item->kind, &item->truth.question, &hashed->observation);
     case ITEM_ASK:
     case ITEM_TOPIC:

@@ -183,8 +183,8 @@ static enum status reconfigure_valid(const struct reconfigure *r) {
 }
 
 static enum status item_truth_valid(const struct item_truth *truth) {
-    const int32_t least = truth->is_correction ? TRUTH_UNKNOWN : TRUTH_PASSED_OVER;
-    return item_in_range(truth->value, least, TRACK_HYPOTHESES_MAX - 1) ? STATUS_OK : STATUS_BAD_VALUE;
+    if (truth->is_correction && truth_is_draw(truth->value)) return STATUS_BAD_VALUE;
+    return item_in_range(truth->value, TRUTH_OUTAGE, TRACK_HYPOTHESES_MAX - 1) ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 enum status item_valid(const struct item *item) {
@@ -821,8 +821,9 @@ static bool item_is_for_checks(const struct item *item) {
 }
 
 uint32_t item_rules(const struct item *item) {
-    if (item->kind == ITEM_TRUTH) return RULES_TRACKS;
-    if (item->kind == ITEM_TOPIC && !item->topic.is_end && topic_is_tracked(&item->topic.terms)) return RULES_TRACKS;
+    if (item->kind == ITEM_TRUTH) return item->truth.value == TRUTH_OUTAGE ? RULES_STAKES : RULES_TRACKS;
+    if (item->kind == ITEM_TOPIC && !item->topic.is_end && topic_is_tracked(&item->topic.terms))
+        return track_terms_are_plain(&item->topic.terms.track) ? RULES_TRACKS : RULES_STAKES;
     if (item->kind == ITEM_CHECK && item->check.step == CHECK_ABANDON) return RULES_LASTING_CHECKS;
     if (item_is_for_checks(item)) return RULES_SPOT_CHECKS;
     if (item->kind == ITEM_TOPIC && item_has_timing(&item->topic)) return RULES_DOCKETS;

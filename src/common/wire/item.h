@@ -184,11 +184,11 @@ struct item_topic {
     struct topic_terms terms; /* unless it ends */
 };
 
-/* What a topic's checker says of a sealed question. */
+/* What one of a topic's checkers says of a sealed question. */
 struct item_truth {
     struct question_id question;
     int32_t value;      /* the index of a hypothesis, or a TRUTH_ (wire/questions/track_record.h) */
-    bool is_correction; /* it may replace an answer; never for a draw */
+    bool is_correction; /* it may replace that checker's vote; never for a draw */
 };
 
 struct item {

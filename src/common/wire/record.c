@@ -115,7 +115,7 @@ enum status record_track_of(const struct record_belief *verdict, struct track_te
     struct later_fields entry;
     if (!record_belief_is_tracked(verdict) || !verdict->is_closed || verdict->later.count < 2) return STATUS_BAD_TYPE;
     TRY(later_take(&reader, 1, &entry));
-    TRY(track_record_take(&reader, ret_terms, ret_record));
+    TRY(track_record_take(&reader, verdict->heads, ret_terms, ret_record));
     const bool is_earlier =
         ret_record->since_height <= verdict->verdict_height && ret_record->since_us <= verdict->verdict_time_us;
     return is_earlier && ret_record->hypotheses_count == verdict->hypotheses_count ? STATUS_OK : STATUS_BAD_VALUE;

@@ -56,6 +56,7 @@ enum record_kind {
     RECORD_TOPIC = 23,      /* in wire/topic.h */
     RECORD_BALLOT_BOX = 24, /* in wire/juries/ballot_box.h */
     RECORD_SPOT_CHECK = 25, /* in wire/juries/group_check.h */
+    RECORD_ANSWERS = 26,    /* in wire/questions/answer_list.h */
 };
 
 /* A standing question is decided while it has a verdict, otherwise open; undecided if it ends without one. */
@@ -143,7 +144,7 @@ bool record_case_valid(const struct record_belief *belief);
 void record_case_put(struct writer *writer, const struct record_belief *belief);
 enum status record_case_take(struct reader *reader, struct record_belief *belief) MUST_USE;
 /* The record as the question was sealed. STATUS_BAD_TYPE for anything but the verdict of a question with a track record, from the log.
- * The checker's name is borrowed, and the outputs are undefined on failure. */
+ * Names are borrowed, and the outputs are undefined on failure. */
 enum status record_track_of(const struct record_belief *verdict, struct track_terms *ret_terms,
                             struct track_record *ret_record) MUST_USE;
 

@@ -8,6 +8,9 @@ enum { TERMS_ODDS_FIELDS = TERMS_FIELDS + 2, LIST_TERMS_FIELDS = 3, JURY_TIMING_
 _Static_assert(JURY_STRENGTHS_BYTES_MAX + 16 + 11 * JURY_HYPOTHESES_MAX <=
                    (HYPOTHESES_MAX - JURY_HYPOTHESES_MAX) * (HYPOTHESIS_BYTES_MAX + 2 + 9),
                "a jury's terms are no longer than a list's");
+_Static_assert(TRACK_CHECKERS_BYTES_MAX + TRACK_STATIONS_BYTES_MAX + TRACK_TERMS_NUMBERS_BYTES_MAX <=
+                   (HYPOTHESES_MAX - TRACK_HYPOTHESES_MAX) * (HYPOTHESIS_BYTES_MAX + 2),
+               "nor are those of a topic of questions");
 
 const char *const marking_names[MARKINGS + 1] = {"green", "amber", "amber+strict", "red", NULL};
 
@@ -399,7 +402,7 @@ static void topic_terms_tracked(struct topic_terms *ret_terms) {
         .lifetime_us = 30 * day_us,
         .terms = {.one_in = TRACK_ONE_IN_DEFAULT, .window_us = UINT64_C(600) * 1000000},
         .jury.deadline_us = day_us,
-        .track = {.check_one_in = 1, .waiting_max = TRACK_WAITING_DEFAULT, .answer_within_us = 7 * day_us},
+        .track = {.check_one_in = 1, .answer_within_us = 7 * day_us},
     };
 }
 

@@ -7,7 +7,7 @@
  *     topic terms  [[hypothesis ...], mode, lifetime_us, marking, terms]
  *                  and last, for a jury: [is_secret (0 or 1), [[member's name, strength] ...]]
  *                  or for a series: [unit or null, decimals, period_s, relative tolerance]
- *                  or for a topic of questions, its own (wire/questions/track_record.h)
+ *                  or for a topic of questions, its own (wire/questions/track_terms.h)
  *     list terms   [witnesses or null for auto, covers (0 or 1), objections]; they stand beside the topic terms, in a proposal
  *                  and in a topic's record
  *     answers      [[verdicts, right] ...], a jury's measured accuracy by hypothesis; they stand in the same places
@@ -201,7 +201,7 @@ bool topic_name_valid(struct slice name);
 #define TOPIC_THREATS "threats"
 void topic_terms_threats(struct topic_terms *ret_terms);
 /* The terms of a new topic of that kind, as far as its proposal is silent. A series still needs its tolerance, and a topic of
- * questions its hypotheses and its checker. */
+ * questions its hypotheses. */
 void topic_terms_default(enum question_mode mode, struct topic_terms *ret_terms);
 
 #endif

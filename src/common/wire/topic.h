@@ -5,7 +5,9 @@
  *                                            from rules 6 on, a list's first later field is ["list", list terms, witnesses],
  *                                            and a jury's may be ["jury", answers]; from rules 10 on, a calibrated one's is
  *                                            ["cases", timing, since_height, sealed, pending, lapsed],
- *                                            and after it, with checkers, ["checks", checkers, history]
+ *                                            and after it, with checkers, ["checks", checkers, history];
+ *                                            from rules 14 on, a topic of questions goes on with its present record
+ *                                            (wire/questions/answer_list.h)
  *     a list    SHA-256(subject)             subject TAB outcome TAB support TAB state [TAB "by=" witnesses
  *                                            [TAB "below=" state "," support "," witnesses]] [TAB later]
  *
@@ -45,7 +47,7 @@ struct record_topic {
     uint32_t witnesses;
     struct caseload caseload;
     struct check_history checks; /* zeros without checkers */
-    struct later_fields later;   /* those that this release doesn't know */
+    struct later_fields later;   /* a topic of questions' record, and those that this release doesn't know */
 };
 
 /* Whether the nearest entry above a subject decides about it. Otherwise each entry stands alone. */

@@ -151,6 +151,7 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
     if (machine->subjects.trie.count > 0) sweep_start(machine); /* asked questions wait for the first block */
     subjects_convert(machine);
     caseload_convert(machine);
+    tracks_begin_epoch(machine, &before);
     checks_refound(machine);
     levels_settle(machine);
 }
@@ -176,6 +177,7 @@ void epoch_begin(struct machine *machine, const struct block *block) {
         touch_open(machine);
         subjects_convert(machine);
         caseload_convert(machine);
+        tracks_begin_epoch(machine, &before);
     }
     CHECK(block->epoch == machine->membership.roster.epoch);
 }

@@ -1,5 +1,5 @@
 /* Executes a block (docs/trust/protocol.md 5). The order of leaves is part of the log format: batch headers in execution
- * order, proofs, renewals, verdicts in the order of the questions, those of subjects with full ballot boxes among them, each jury's
+ * order, proofs, renewals, verdicts in the order of the questions, answers, the verdicts of subjects with full ballot boxes among them, each jury's
  * last box and ended spot check, calibrations of closed families, detector alarms, alarms of dissent, the next roster if the epoch ends, and one state record.
  *
  * Invariants: questions are evaluated once, at the end of the block and in the registry's order, so it does not matter how
@@ -14,6 +14,7 @@
 #include "machine/questions/opinions.h"
 #include "machine/questions/opposition.h"
 #include "machine/questions/ownerless.h"
+#include "machine/questions/polls.h"
 #include "machine/state.h"
 #include "standing/straying.h"
 #include "wire/proof.h"
@@ -182,6 +183,13 @@ static enum status execute_about_question(struct machine *machine, const struct 
     return status;
 }
 
+/* New terms hold for the very next item. */
+static enum status execute_topic(struct machine *machine, uint32_t member, const struct hashed_item *hashed) {
+    TRY(topic_table_propose(&machine->topics, &machine->setting, member, hashed));
+    track_roles_place(machine);
+    return STATUS_OK;
+}
+
 static enum status execute_item(struct machine *machine, const struct machine_origin *origin,
                                 const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
@@ -196,9 +204,9 @@ static enum status execute_item(struct machine *machine, const struct machine_or
     case ITEM_CLOSE_FAMILY:
         if (machine->setting.rules >= RULES_SHARED_WORK) TRY(families_check_work(&machine->families, origin->member));
         return families_close(&machine->families, &machine->registry, origin->member, item->close_family.family);
-    case ITEM_TOPIC: return topic_table_propose(&machine->topics, &machine->setting, origin->member, hashed);
+    case ITEM_TOPIC: return execute_topic(machine, origin->member, hashed);
     case ITEM_CHECK: return checks_execute(machine, origin->member, &item->check);
-    case ITEM_TRUTH: return tracks_execute(machine, origin->member, &item->truth);
+    case ITEM_TRUTH: return polls_execute(machine, origin->member, &item->truth);
     case ITEM_TELL:
     case ITEM_RETRACT:
     case ITEM_CLOSE:
@@ -236,7 +244,7 @@ enum status machine_check_hashed(const struct machine *machine, uint32_t member,
     if (item->kind == ITEM_ANSWER) return challenge_round_check(&machine->challenge, member, item->answer.height);
     if (item->kind == ITEM_TOPIC) return topic_table_check(&machine->topics, &item->topic);
     if (item->kind == ITEM_CHECK) return checks_check(machine, member, &item->check);
-    if (item->kind == ITEM_TRUTH) return tracks_check(machine, member, &item->truth);
+    if (item->kind == ITEM_TRUTH) return polls_check(machine, member, &item->truth);
     if (item->kind == ITEM_LEVEL) return levels_check(machine, member, item->level);
     if (item->kind == ITEM_RECONFIGURE) return epoch_check(machine, member, &item->reconfigure);
     if (item->kind == ITEM_CLOSE_FAMILY)

@@ -226,6 +226,7 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
                        : STATUS_QUESTION_CLOSED;
         if (row == NULL && tombstones_have(rounds_tombstones(machine, &target.record->terms), id))
             return STATUS_QUESTION_CLOSED;
+        if (!rounds_is_station(machine, target.topic, member)) return STATUS_NOT_STATION;
         TRY(rounds_check(target.record, row, target.subject, member, item));
         return row != NULL && row_first_report(row, member, &own) ? STATUS_OK
                                                                   : accounts_check(&machine->setting, member, price);
@@ -295,7 +296,8 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
         juries_juror(machine, target.topic, member)->active_us = machine->setting.now_us;
         return STATUS_OK;
     }
-    if (row == NULL && hashed->item->kind == ITEM_TELL && hashed->item->tell.is_value) {
+    if (row == NULL && hashed->item->kind == ITEM_TELL &&
+        (hashed->item->tell.is_value || hashed->item->tell.loglik_count > 1)) {
         MUST(subjects_target_of(machine, NULL, hashed->item, &target));
         if (rounds_is_early(&target.record->terms, target.subject, machine->setting.now_us))
             return STATUS_CLOCK_AHEAD;

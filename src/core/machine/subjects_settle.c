@@ -2,6 +2,7 @@
  *
  * A row is brought up to date whenever it is touched: by an item, by its due time, or by a sweep. */
 #include "base/check.h"
+#include "machine/questions/oldest_first.h"
 #include "machine/state.h"
 
 /* What settling a row costs a restart, in items (SNAPSHOT_WORK). */
@@ -430,8 +431,11 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     uint64_t now_us = machine->setting.now_us;
     covers_plant(machine);
     caseload_expire(machine);
-    tracks_step(machine);
-    if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
+    tracks_step(machine, ports);
+    if (subjects->due_us <= now_us && machine->setting.rules >= RULES_OLDEST_FIRST)
+        oldest_first_touch_due(machine, step.left);
+    else if (subjects->due_us <= now_us)
+        trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
     subjects_place_terms(machine);
     covers_touch_twins(machine);

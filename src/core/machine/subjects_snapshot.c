@@ -69,6 +69,7 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_DUPLICATE;
     const struct topic_terms *terms = &machine->topics.slots[topic].shown.record.terms;
     if (topic_is_series(terms)) TRY(round_subject_read(&terms->series, subject, &name, &start_us));
+    if (terms->track.period.length_s > 0) TRY(period_subject_read(terms->track.period, subject, &name, &start_us));
     struct row_home home = subjects_home(machine);
     if (topic_has_cases(terms)) home.covers = NULL;
     struct row *row = row_create(home, &id, topic, subjects_words(terms), subject);

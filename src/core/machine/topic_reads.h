@@ -73,6 +73,7 @@ struct machine_round {
     uint64_t until_us; /* the block time at which this step ends at the latest; 0 while too few have reported */
     uint32_t wanted;   /* members who have to report */
     struct member_set heard;
+    struct member_set excused;   /* those that are no stations of a topic of questions */
     struct member_set hidden;    /* those of them whose ballots are not opened */
     int64_t values[MEMBERS_MAX]; /* readings or votes (wire/juries/round.h); BALLOT_ABSTAINS where there is none */
     uint32_t odds[MEMBERS_MAX];  /* of the votes in a calibrated jury */

@@ -52,6 +52,7 @@ static void topic_adopt(struct topic_table *table, uint32_t slot, struct slice b
     topic->shown.record.witnesses = topic->rule_heads = 0;
     topic->leaf = trie_leaf_new(&key);
     topic->is_stale = true;
+    if (topic_is_tracked(&topic->shown.record.terms)) topic->tracked.roles.is_placed = false;
     table->used |= UINT64_C(1) << slot;
 }
 
@@ -111,6 +112,9 @@ static enum status topic_check_change(const struct topic_terms *before, const st
         return STATUS_CONFLICT;
     if (topic_has_checkers(before) != topic_has_checkers(after)) return STATUS_CONFLICT;
     if (!topic_measures_alike(&before->series, &after->series)) return STATUS_CONFLICT;
+    if (before->track.period.length_s != after->track.period.length_s ||
+        before->track.period.offset_s != after->track.period.offset_s)
+        return STATUS_CONFLICT;
     if (before->hypotheses_count != after->hypotheses_count) return STATUS_WRONG_HYPOTHESES;
     for (uint32_t j = 0; j < before->hypotheses_count; j++)
         if (!slice_equal(before->hypotheses[j], after->hypotheses[j])) return STATUS_WRONG_HYPOTHESES;
@@ -187,7 +191,10 @@ static void topic_begin(struct topic_table *table, const struct setting *setting
     table->slots[slot].boxes = (struct boxes){0};
     table->slots[slot].checks = (struct checks){0};
     table->slots[slot].docket = (struct docket){.decided = 0};
-    if (topic_is_tracked(&record->terms)) table->slots[slot].tracked.track.record.since_height = 0;
+    if (topic_is_tracked(&record->terms)) {
+        table->slots[slot].tracked.track.record.since_height = 0;
+        table->slots[slot].tracked.answers = (struct answer_list){0};
+    }
     for (uint32_t m = 0; m < table->members; m++)
         table->voters[m].jurors[slot] = (struct juror){.since_height = setting->height};
 }
@@ -216,7 +223,8 @@ static void topic_carry_out(struct topic_table *table, const struct setting *set
                     &topic->former);
     topic_adopt(table, slot, hashed->bytes, setting->height);
     if (topic->former.terms.terms.one_in != topic->shown.record.terms.terms.one_in) topic_forget_dissent(table, slot);
-    if (!tracks_go_on(&topic->former.terms, &topic->shown.record.terms)) topic->tracked.track.record.since_height = 0;
+    if (!tracks_go_on(setting->rules, &topic->former.terms, &topic->shown.record.terms))
+        topic->tracked.track.record.since_height = 0;
 }
 
 enum status topic_table_propose(struct topic_table *table, const struct setting *setting, uint32_t member,
@@ -342,6 +350,7 @@ void topic_relist(struct topic_slot *topic, struct pool *pool, const struct ques
 }
 
 static void topic_update_leaf(struct topic_table *table, struct pool *pool, struct topic_slot *topic) {
+    const struct topic_terms *terms = &topic->shown.record.terms;
     uint8_t bytes[RECORD_TOPIC_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     trie_seal(&topic->list);
@@ -349,6 +358,10 @@ static void topic_update_leaf(struct topic_table *table, struct pool *pool, stru
     topic->shown.record.entries = topic->list.count;
     if (topic->shown.record.caseload.since_height > 0)
         topic->shown.record.caseload.sealed = topic->docket.sealed.number;
+    topic->shown.record.later =
+        topic_is_tracked(terms) && topic->tracked.track.record.has_stakes
+            ? tracks_present(&topic->tracked, &terms->track, writer_of(topic->present, sizeof topic->present))
+            : (struct later_fields){0};
     record_topic_put(&writer, &topic->shown.record);
     CHECK(writer_status(&writer) == STATUS_OK);
     trie_leaf_set(&topic->leaf, writer_slice(&writer), TRIE_NEVER);
@@ -433,7 +446,7 @@ static enum status topic_load(struct topic_table *table, uint32_t slot, const st
     if (topic_is_calibrated(&item.topic.terms) && setting->rules < RULES_CALIBRATED) return STATUS_BAD_VALUE;
     if (jury_has_timing(&item.topic.terms.jury) && setting->rules < RULES_DOCKETS) return STATUS_BAD_VALUE;
     if (topic_has_checkers(&item.topic.terms) && setting->rules < RULES_SPOT_CHECKS) return STATUS_BAD_VALUE;
-    if (topic_is_tracked(&item.topic.terms) && setting->rules < RULES_TRACKS) return STATUS_BAD_VALUE;
+    if (topic_is_tracked(&item.topic.terms) && setting->rules < item_rules(&item)) return STATUS_BAD_VALUE;
     if (slot == 0 && !topic_is_list(&item.topic.terms)) return STATUS_BAD_VALUE;
     if (topic_table_search(table, item.topic.name, &other) == STATUS_OK) return STATUS_DUPLICATE;
     topic_adopt(table, slot, bytes, height);

@@ -48,7 +48,9 @@ struct topic_slot {
     struct checks checks;
     uint8_t box[BALLOT_BOX_CASES_BYTES_MAX]; /* the one that is being filled */
     struct open_check open;
-    struct topic_track tracked; /* of a topic of questions */
+    /* Of a topic of questions. */
+    uint8_t present[TRACK_PRESENT_BYTES_MAX]; /* the later field of its record */
+    struct topic_track tracked;
 };
 
 static inline bool topic_has_open_check(const struct topic_slot *topic) {

@@ -61,6 +61,6 @@ void replica_draw_questions(struct replica *r) {
     if (r->signer == NULL || !replica_may_write(r)) return;
     const struct slice self = slice_of_text(machine_roster(r->machine)->names[r->self]);
     for (struct machine_topic topic = {0}; machine_topic_next(r->machine, topic.record.name, &topic);)
-        if (topic_is_tracked(&topic.record.terms) && slice_equal(topic.record.terms.track.checker, self))
+        if (topic_is_tracked(&topic.record.terms) && slice_equal(track_lone_checker(&topic.record.terms.track), self))
             question_draw_publish(r, &topic.record);
 }

@@ -3,9 +3,7 @@
 #include <inttypes.h>
 
 #include "api/form.h"
-#include "base/heap.h"
 #include "base/rules.h"
-#include "codec/cbor.h"
 #include "machine/topic_reads.h"
 
 static enum status check_form_take_whole(struct json *json, const struct json_field *fields, size_t count, void *form,
@@ -19,14 +17,7 @@ static enum status check_form_take_whole(struct json *json, const struct json_fi
 /* The term. */
 
 static enum status check_form_take_names(struct json *json, void *context) {
-    struct checkers_form *form = context;
-    TRY(json_open_array(json));
-    for (bool is_first = true, is_more;;) {
-        TRY(json_next_element(json, &is_first, &is_more));
-        if (!is_more) return form->count > 0 ? STATUS_OK : STATUS_BAD_VALUE;
-        if (form->count == CHECKERS_MAX) return STATUS_TOO_MANY;
-        TRY(json_take_string(json, &form->names[form->count++]));
-    }
+    return names_form_take(json, &((struct checkers_form *)context)->members);
 }
 
 static enum status check_form_take_limit(struct json *json, void *form) {
@@ -43,23 +34,14 @@ enum status check_form_take_checkers(struct json *json, struct checkers_form *fo
     return present != 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-static bool check_form_name_precedes(const void *a, const void *b) {
-    return slice_precedes(*(const struct slice *)a, *(const struct slice *)b);
-}
-
-static enum status check_form_set_names(struct checkers_form *form, const struct roster *roster, struct writer names,
+static enum status check_form_set_names(struct checkers_form *form, const struct roster *roster, struct writer room,
                                         struct checkers *checkers, struct refusal *ret_refusal) {
-    heap_sort(form->names, form->count, sizeof *form->names, check_form_name_precedes);
-    for (uint32_t i = 0; i < form->count; i++) {
-        if (roster->members > 0 && !roster_has_name(roster, form->names[i]))
-            return refusal_say(ret_refusal, STATUS_BAD_VALUE, "checkers: no member is called \"%.*s\"",
-                               REFUSAL_QUOTE(form->names[i]));
-        if (i > 0 && slice_equal(form->names[i], form->names[i - 1]))
-            return refusal_say(ret_refusal, STATUS_DUPLICATE, "checkers: a member is named twice");
-        cbor_put_text(&names, form->names[i]);
-    }
-    checkers->count = form->count;
-    checkers->names = writer_slice(&names);
+    struct name_list list;
+    if (form->members.count > CHECKERS_MAX)
+        return refusal_say(ret_refusal, STATUS_TOO_MANY, "checkers: a jury has 1 to %d", CHECKERS_MAX);
+    TRY(names_form_encode(&form->members, "checkers", roster, room, &list, ret_refusal));
+    checkers->count = list.count;
+    checkers->names = list.encoded;
     if (checkers->limit_us == 0) checkers->limit_us = CHECK_LIMIT_DEFAULT_US;
     return STATUS_OK;
 }
@@ -68,7 +50,9 @@ enum status check_form_set_checkers(struct checkers_form *form, const struct ros
                                     uint8_t scratch[CHECKERS_BYTES_MAX], struct topic_terms *terms,
                                     struct refusal *ret_refusal) {
     struct checkers *checkers = &terms->jury.checkers;
-    if (form->count == 0 && form->limit_us == 0 && checkers->count == 0) return STATUS_OK;
+    if (form->members.is_given && form->members.count == 0)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "checkers: a jury names them, and can't have all members");
+    if (form->members.count == 0 && form->limit_us == 0 && checkers->count == 0) return STATUS_OK;
     if (roster->rules < RULES_SPOT_CHECKS)
         return refusal_say(ret_refusal, STATUS_OLDER_RULES,
                            "checkers: this term needs rules %d, to which the members can vote to move",
@@ -81,7 +65,7 @@ enum status check_form_set_checkers(struct checkers_form *form, const struct ros
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "checkers: such a jury needs one_in, from %d to %d",
                            ONE_IN_MIN, CHECK_ONE_IN_MAX);
     if (form->limit_us > 0) checkers->limit_us = form->limit_us;
-    if (form->count > 0)
+    if (form->members.count > 0)
         return check_form_set_names(form, roster, writer_of(scratch, CHECKERS_BYTES_MAX), checkers, ret_refusal);
     return checkers->count > 0 ? STATUS_OK
                                : refusal_say(ret_refusal, STATUS_MISSING, "checkers: name at least one member");

@@ -6,13 +6,13 @@
 #ifndef API_CHECK_FORM_H
 #define API_CHECK_FORM_H
 
+#include "api/names_form.h"
 #include "machine/juries/check_reads.h"
 #include "text/json.h"
 
 /* Zeros stand for what is not given. */
 struct checkers_form {
-    uint32_t count;
-    struct slice names[CHECKERS_MAX];
+    struct names_form members;
     uint64_t limit_us;
 };
 enum status check_form_take_checkers(struct json *json, struct checkers_form *form) MUST_USE;

@@ -2,7 +2,9 @@
 #include "api/round.h"
 
 #include "api/topic.h"
+#include "codec/rfc3339.h"
 #include "wire/juries/round.h"
+#include <inttypes.h>
 
 enum status round_form_name(const struct series_terms *series, uint64_t observed_us, char subject[SUBJECT_BYTES_MAX],
                             struct slice *text, struct refusal *ret_refusal) {
@@ -105,10 +107,31 @@ static enum status round_form_order(struct draft *draft, const struct topic_term
                        REFUSAL_QUOTE(terms->hypotheses[__builtin_ctz(~named)]));
 }
 
+static enum status round_form_check_period(struct period period, struct slice subject, uint64_t wall_us,
+                                           struct refusal *ret_refusal) {
+    char time[RFC3339_BYTES];
+    struct slice asset;
+    uint64_t start_us, present_us = 0;
+    if (period.length_s == 0 || subject.bytes == 0) return STATUS_OK;
+    const bool is_spelled = period_subject_read(period, subject, &asset, &start_us) == STATUS_OK;
+    if (is_spelled && start_us <= wall_us) return STATUS_OK;
+    if (period_start_of(period, wall_us, &present_us) != STATUS_OK) present_us = wall_us;
+    (void)rfc3339_put(present_us, RFC3339_SECONDS, time);
+    if (is_spelled)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "subject: this period lies ahead; by this member's clock, the present one began at %s",
+                           time);
+    return refusal_say(ret_refusal, STATUS_WANTS_PERIOD,
+                       "subject: this topic has a period of %" PRIu32
+                       " seconds, so a subject is the start of one in UTC, like %s or pump-7/%s",
+                       period.length_s, time, time);
+}
+
 /* An encoded report has the order of the topic's hypotheses already. */
-static enum status round_form_report(struct draft *draft, const struct topic_terms *terms,
+static enum status round_form_report(struct draft *draft, const struct topic_terms *terms, uint64_t wall_us,
                                      struct refusal *ret_refusal) {
     struct item_tell *tell = &draft->item.tell;
+    TRY(round_form_check_period(terms->track.period, tell->subject.text, wall_us, ret_refusal));
     if (draft->encoded.bytes == 0) TRY(round_form_order(draft, terms, ret_refusal));
     if (tell->is_value || tell->loglik_count != terms->hypotheses_count)
         return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES,
@@ -126,7 +149,7 @@ enum status round_form_settle(struct draft *draft, const struct topic_terms *ter
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "observation: leave it out, since a member has one say in each round of a %s",
                            topic_kind_noun(terms->mode));
-    if (topic_is_tracked(terms)) return round_form_report(draft, terms, ret_refusal);
+    if (topic_is_tracked(terms)) return round_form_report(draft, terms, wall_us, ret_refusal);
     return topic_is_jury(terms) ? round_form_vote(draft, terms, ret_refusal)
                                 : round_form_reading(draft, &terms->series, wall_us, ret_refusal);
 }

@@ -52,7 +52,9 @@ bool topic_warning(const struct machine *machine, struct slice name, const struc
 /* , "witnesses_wanted" and "withstands", of a list that has witnesses. */
 void topic_render_witnesses(struct text *text, const struct machine_topic *topic);
 /* , "checker" and the other terms that only a topic of questions has. */
-void topic_render_track(struct text *text, const struct track_terms *track);
+void topic_render_track(struct text *text, const struct track_terms *track, uint32_t heads);
+/* , "field" and an array. */
+void topic_render_names(struct text *text, const char *field, const struct name_list *names);
 void topic_render(struct text *text, const struct machine *machine, const struct machine_topic *topic);
 /* An array of the distinct proposals that wait on these topics, each with its voters. */
 void topic_render_proposals(struct text *text, const struct machine *machine, const struct token_topics *topics);

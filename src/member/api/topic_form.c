@@ -8,6 +8,7 @@
 #include "api/check_form.h"
 #include "api/form.h"
 #include "api/number.h"
+#include "api/track_form.h"
 #include "base/decimal.h"
 #include "belief/juries/series.h"
 #include "codec/utf8.h"
@@ -38,10 +39,14 @@ struct topic_form {
     struct topic_strength strengths[MEMBERS_MAX];
     struct topic_records records;
     struct checkers_form checkers;
+    struct track_form track;
 };
+_Static_assert(TRACK_CHECKERS_BYTES_MAX + TRACK_STATIONS_BYTES_MAX <= JURY_STRENGTHS_BYTES_MAX,
+               "one scratch serves each kind");
 
 static struct topic_terms *topic_form_topic(void *form) { return &((struct topic_form *)form)->given; }
 static struct terms *topic_form_terms(void *form) { return &topic_form_topic(form)->terms; }
+static struct track_form *topic_form_track(void *form) { return &((struct topic_form *)form)->track; }
 
 static enum status topic_take_hypotheses(struct json *json, void *form) {
     struct topic_terms *topic = topic_form_topic(form);
@@ -146,6 +151,7 @@ static enum status topic_take_kind(struct json *json, void *form) {
 }
 
 static enum status topic_take_window(struct json *json, void *form) {
+    topic_form_track(form)->has_window = true;
     return form_take_seconds(json, 1, &topic_form_terms(form)->window_us);
 }
 
@@ -175,7 +181,7 @@ static enum status topic_take_checkers(struct json *json, void *form) {
 }
 
 static enum status topic_take_checker(struct json *json, void *form) {
-    struct slice *checker = &topic_form_topic(form)->track.checker;
+    struct slice *checker = &topic_form_track(form)->checker;
     TRY(json_take_string(json, checker));
     return field_name_valid(*checker) ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -192,10 +198,33 @@ static enum status topic_take_answer_within(struct json *json, void *form) {
     return *within_us <= TRACK_ANSWER_WITHIN_MAX_US ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+/* A number above 0, or null for 0. */
+static enum status topic_take_count_or_null(struct json *json, int64_t most, uint32_t *ret_count) {
+    if (json_peek(json) == 'n') return json_take_null(json);
+    TRY(topic_take_count(json, 0, most, ret_count));
+    return *ret_count > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
 static enum status topic_take_waiting_max(struct json *json, void *form) {
-    uint32_t *most = &topic_form_topic(form)->track.waiting_max;
-    TRY(topic_take_count(json, 0, TRACK_WAITING_MAX, most));
-    return *most > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+    topic_form_track(form)->has_waiting_max = true;
+    return topic_take_count_or_null(json, TRACK_WAITING_MAX, &topic_form_topic(form)->track.waiting_max);
+}
+
+static enum status topic_take_answers_needed(struct json *json, void *form) {
+    topic_form_track(form)->has_answers_needed = true;
+    return topic_take_count_or_null(json, MEMBERS_MAX, &topic_form_topic(form)->track.answers_needed);
+}
+
+static enum status topic_take_stations(struct json *json, void *form) {
+    return names_form_take(json, &topic_form_track(form)->stations);
+}
+
+static enum status topic_take_period_offset(struct json *json, void *form) {
+    return topic_take_count(json, 0, PERIOD_MAX_S, &topic_form_topic(form)->track.period.offset_s);
+}
+
+static enum status topic_take_new_record(struct json *json, void *form) {
+    return json_take_bool(json, &topic_form_track(form)->is_new_record);
 }
 
 static enum status topic_take_strengths(struct json *json, void *form) {
@@ -264,7 +293,7 @@ static enum status topic_take_decimals(struct json *json, void *form) {
 }
 
 static enum status topic_take_period(struct json *json, void *form) {
-    uint32_t *period_s = &topic_form_topic(form)->series.period_s;
+    uint32_t *period_s = &topic_form_track(form)->period_s;
     TRY(topic_take_count(json, 0, SERIES_PERIOD_MAX_S, period_s));
     return *period_s > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -306,7 +335,6 @@ enum {
     TOPIC_HAS_WITNESSES = 2048,
     TOPIC_HAS_LIST_TERMS = TOPIC_HAS_WITNESSES | 4096 | 8192,
     TOPIC_HAS_MIN_SUPPORT = 16384,
-    TOPIC_HAS_CHECKER = 32768,
 };
 
 /* The kinds that have a term, whether a track record is void once the term is set, and whether the term has a say in how
@@ -351,13 +379,19 @@ enum {
       "expected a whole number from 0 to 1000000")                                                                   \
     X("min_support", topic_take_min_support, TOPIC_OF_COUNTS | TOPIC_ARITHMETIC, TOPIC_AT(terms.min_support),        \
       "expected a whole number from 0 to 256")                                                                       \
-    X("checker", topic_take_checker, TOPIC_OF_QUESTIONS, TOPIC_AT(track.checker), "expected a member's name")        \
+    X("checker", topic_take_checker, TOPIC_OF_QUESTIONS, 0, 0, "expected a member's name")                           \
+    X("answers_needed", topic_take_answers_needed, TOPIC_OF_QUESTIONS, TOPIC_AT(track.answers_needed),               \
+      "expected a whole number from 1 to 256, or null for one more than may lie")                                    \
+    X("stations", topic_take_stations, TOPIC_OF_QUESTIONS, 0, 0, "expected members' names, or null for all")         \
+    X("new_record", topic_take_new_record, TOPIC_OF_QUESTIONS, 0, 0, "expected true or false")                       \
+    X("period_offset", topic_take_period_offset, TOPIC_OF_QUESTIONS, TOPIC_AT(track.period.offset_s),                \
+      "expected whole seconds, fewer than the period has")                                                           \
     X("check_one_in", topic_take_check_one_in, TOPIC_OF_QUESTIONS, TOPIC_AT(track.check_one_in),                     \
       "expected a whole number from 1 to 1000000")                                                                   \
     X("answer_within", topic_take_answer_within, TOPIC_OF_QUESTIONS, TOPIC_AT(track.answer_within_us),               \
       "expected seconds, from 1 to ten years")                                                                       \
     X("waiting_max", topic_take_waiting_max, TOPIC_OF_QUESTIONS, TOPIC_AT(track.waiting_max),                        \
-      "expected a whole number from 1 to 100000000")                                                                 \
+      "expected a whole number from 1 to 100000000, or null for no limit")                                           \
     X("cap", topic_take_cap, TOPIC_OF_ODDS, TOPIC_AT(terms.cap), "expected nats above 0, up to 50000")               \
     X("decide_at", topic_take_decide_at, TOPIC_OF_ODDS, TOPIC_AT(terms.decide_at),                                   \
       "expected nats above 0, up to 50000")                                                                          \
@@ -379,12 +413,12 @@ enum {
     X("deadline", topic_take_deadline, TOPIC_OF_CASES, TOPIC_AT(jury.deadline_us),                                   \
       "expected seconds with at most 6 decimals, or 0 for none")                                                     \
     X("early", topic_take_early, TOPIC_OF_JURY, TOPIC_AT(jury.is_early), "expected true or false")                   \
-    X("checkers", topic_take_checkers, TOPIC_OF_JURY, 0, 0,                                                          \
-      "expected 1 to 16 members' names, or an object with those as members, and a time_limit in seconds")            \
+    X("checkers", topic_take_checkers, TOPIC_OF_CASES, 0, 0,                                                         \
+      "expected members' names, or an object with those as members, and a time_limit in seconds")                    \
     X("unit", topic_take_unit, TOPIC_OF_SERIES, TOPIC_AT(series.measure.unit), "expected text of up to 32 bytes")    \
     X("decimals", topic_take_decimals, TOPIC_OF_SERIES, TOPIC_AT(series.measure.decimals),                           \
       "expected a whole number from 0 to 15")                                                                        \
-    X("period", topic_take_period, TOPIC_OF_SERIES, TOPIC_AT(series.period_s),                                       \
+    X("period", topic_take_period, TOPIC_OF_SERIES | TOPIC_OF_QUESTIONS, 0, 0,                                       \
       "expected whole seconds, from 1 to a year")
 
 #define TOPIC_FIELD(name, take, ...)        {name, take, false, TOPIC_HINT(__VA_ARGS__)},
@@ -528,6 +562,7 @@ static enum status topic_overlay(const struct topic_form *form, uint64_t present
         memcpy((uint8_t *)terms + topic_places[i].at, (const uint8_t *)&form->given + topic_places[i].at,
                topic_places[i].bytes);
     }
+    if (topic_is_series(terms) && form->track.period_s > 0) terms->series.period_s = form->track.period_s;
     if (present & TOPIC_HAS_HYPOTHESES) terms->hypotheses_count = form->given.hypotheses_count;
     return present & TOPIC_HAS_TOLERANCE ? topic_set_tolerance(form->tolerance, terms, ret_refusal) : STATUS_OK;
 }
@@ -567,32 +602,19 @@ static enum status topic_set_odds(uint64_t present, uint32_t rules, struct topic
     return STATUS_OK;
 }
 
-/* A checker who has left the group does not keep the other terms from being changed. */
-static enum status topic_check_questions(uint64_t present, const struct roster *roster,
-                                         const struct topic_terms *terms, struct refusal *ret_refusal) {
-    if (roster->rules < RULES_TRACKS)
-        return refusal_say(ret_refusal, STATUS_OLDER_RULES,
-                           "kind: a topic of questions needs rules %d, to which the members can vote to move",
-                           RULES_TRACKS);
-    if (terms->hypotheses_count == 0)
-        return refusal_say(ret_refusal, STATUS_MISSING,
-                           "hypotheses: a topic of questions needs the answers that they can have");
-    if (terms->hypotheses_count > TRACK_HYPOTHESES_MAX)
-        return refusal_say(ret_refusal, STATUS_TOO_MANY, "hypotheses: a topic of questions has at most %d",
-                           TRACK_HYPOTHESES_MAX);
-    if (topic_hypothesis_index(terms, slice_of_text("?")) < terms->hypotheses_count)
+/* The checkers of a jury and those of a topic of questions share only their name. */
+static enum status topic_set_cases(struct topic_form *form, uint64_t present, const struct roster *roster,
+                                   bool is_new, uint8_t scratch[JURY_STRENGTHS_BYTES_MAX], struct topic_terms *terms,
+                                   struct refusal *ret_refusal) {
+    if (!topic_is_tracked(terms)) {
+        TRY(topic_set_odds(present, roster->rules, terms, ret_refusal));
+        return check_form_set_checkers(&form->checkers, roster, is_new, scratch, terms, ret_refusal);
+    }
+    if (form->checkers.limit_us > 0)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
-                           "hypotheses: \"?\" is what a checker answers who does not know");
-    if (terms->track.checker.bytes == 0)
-        return refusal_say(ret_refusal, STATUS_MISSING,
-                           "checker: a topic of questions needs a member that tells the group the truth afterwards");
-    if (present & TOPIC_HAS_CHECKER && roster->members > 0 && !roster_has_name(roster, terms->track.checker))
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "checker: no member is called \"%.*s\"",
-                           REFUSAL_QUOTE(terms->track.checker));
-    if (terms->jury.deadline_us == 0)
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
-                           "deadline: a topic of questions always has one, so expected seconds above 0");
-    return STATUS_OK;
+                           "checkers: a topic of questions has no time_limit, but answer_within");
+    form->track.checkers = &form->checkers.members;
+    return track_form_set(&form->track, roster, is_new, scratch, terms, ret_refusal);
 }
 
 static enum status topic_check_terms(const struct topic_form *form, uint64_t present, const struct topic_terms *terms,
@@ -661,9 +683,7 @@ static enum status topic_set_terms(struct topic_form *form, uint64_t present, co
     topic->is_end = false;
     TRY(topic_overlay(form, present, terms, ret_refusal));
     if (is_new && topic_is_series(terms) && form->given.lifetime_us == 0) topic_outlast_round(terms);
-    TRY(topic_is_tracked(terms) ? topic_check_questions(present, roster, terms, ret_refusal)
-                                : topic_set_odds(present, roster->rules, terms, ret_refusal));
-    TRY(check_form_set_checkers(&form->checkers, roster, is_new, scratch, terms, ret_refusal));
+    TRY(topic_set_cases(form, present, roster, is_new, scratch, terms, ret_refusal));
     TRY(topic_check_list_terms(present, &terms->list, roster, ret_refusal));
     if (present & TOPIC_HAS_STRENGTHS) TRY(topic_set_strengths(form, roster, scratch, &terms->jury, ret_refusal));
     if (present & TOPIC_HAS_ACCURACY || terms->terms.accuracy.verdicts == 0)

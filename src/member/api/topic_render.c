@@ -9,6 +9,7 @@
 #include "api/purpose.h"
 #include "api/render.h"
 #include "api/round_warning.h"
+#include "api/track_form.h"
 #include "base/check.h"
 #include "base/decimal.h"
 #include "belief/huber.h"
@@ -51,20 +52,18 @@ static bool topic_lacks_members(const struct topic_terms *terms, uint32_t heads,
 
 static bool topic_warns_of_track(const struct machine *machine, struct slice name, const struct topic_terms *terms,
                                  struct refusal *ret_warning) {
+    const struct roster *roster = render_roster(machine);
     struct machine_topic now;
-    if (!roster_has_name(render_roster(machine), terms->track.checker))
-        (void)refusal_say(ret_warning, STATUS_BAD_VALUE,
-                          "the checker %.*s is no member, so nobody can answer; propose another checker",
-                          REFUSAL_QUOTE(terms->track.checker));
-    else if (machine_find_topic(machine, name, &now) == STATUS_OK && topic_is_tracked(&now.record.terms) &&
-             !tracks_go_on(&now.record.terms, terms))
-        (void)refusal_say(
-            ret_warning, STATUS_BAD_VALUE,
-            "another checker or error rate begins a new record: the %" PRIu64
-            " answers so far no longer count, waiting questions are dropped, and verdicts stop until new answers have earned them",
-            machine_track(machine, name)->answers);
-    else
+    if (track_form_lacks_members(roster, &terms->track, ret_warning)) return true;
+    if (machine_find_topic(machine, name, &now) != STATUS_OK || !topic_is_tracked(&now.record.terms) ||
+        tracks_go_on(roster->rules, &now.record.terms, terms))
         return false;
+    (void)refusal_say(
+        ret_warning, STATUS_BAD_VALUE,
+        "%s a new record: the %" PRIu64
+        " answers so far no longer count, waiting questions are dropped, and verdicts stop until new answers have earned them",
+        roster->rules < RULES_STAKES ? "another checker or error rate begins" : "these terms begin",
+        machine_track(machine, name)->answers);
     return true;
 }
 
@@ -131,12 +130,45 @@ static void topic_render_list(struct text *text, const struct list_terms *list) 
                 list_terms_objections(list));
 }
 
-void topic_render_track(struct text *text, const struct track_terms *track) {
+void topic_render_names(struct text *text, const char *field, const struct name_list *names) {
+    struct slice name;
+    text_format(text, ", \"%s\": [", field);
+    for (struct name_list rest = *names; name_list_next(&rest, &name);) {
+        text_put_string(text, name);
+        if (rest.count > 0) text_put_text(text, ", ");
+    }
+    text_put_text(text, "]");
+}
+
+static void topic_render_count_or_null(struct text *text, const char *field, uint32_t count) {
+    if (count > 0)
+        terms_render_amount(text, field, count, 0);
+    else
+        text_format(text, ", \"%s\": null", field);
+}
+
+static void topic_render_role(struct text *text, const char *field, const struct name_list *names) {
+    if (names->count > 0)
+        topic_render_names(text, field, names);
+    else
+        text_format(text, ", \"%s\": null", field);
+}
+
+/* Programs take a topic's field "checkers" for a sign of spot checks, so these stand in an object of their own. */
+void topic_render_track(struct text *text, const struct track_terms *track, uint32_t heads) {
     text_put_text(text, ", \"checker\": ");
-    text_put_string(text, track->checker);
+    purpose_put_string_or_null(text, track_lone_checker(track));
+    text_format(text, ", \"roles\": {\"answers_needed\": %" PRIu32 ", \"trusted_alone\": %s",
+                track_answers_needed(track, heads), track_trusts_checkers(track, heads) ? "true" : "false");
+    topic_render_role(text, "checkers", &track->checkers);
+    topic_render_role(text, "stations", &track->stations);
+    text_put_text(text, "}");
     terms_render_amount(text, "check_one_in", track->check_one_in, 0);
     terms_render_amount(text, "answer_within", (int64_t)track->answer_within_us, 6);
-    terms_render_amount(text, "waiting_max", track->waiting_max, 0);
+    topic_render_count_or_null(text, "waiting_max", track->waiting_max);
+    if (track->period.length_s == 0) return;
+    terms_render_amount(text, "period", track->period.length_s, 0);
+    terms_render_amount(text, "period_offset", track->period.offset_s, 0);
 }
 
 static void topic_render_terms(struct text *text, const struct machine *machine, struct slice name,
@@ -161,7 +193,7 @@ static void topic_render_terms(struct text *text, const struct machine *machine,
     check_render_checkers(text, &terms->jury.checkers);
     if (jury_has_answers(terms)) topic_render_answers(text, terms);
     if (topic_is_series(terms)) topic_render_series(text, terms);
-    if (topic_is_tracked(terms)) topic_render_track(text, &terms->track);
+    if (topic_is_tracked(terms)) topic_render_track(text, &terms->track, roster_heads(render_roster(machine)));
     text_put_text(text, ", \"terms\": ");
     struct terms shown = terms->terms;
     if (topic_has_cases(terms)) shown.deadline_us = terms->jury.deadline_us;

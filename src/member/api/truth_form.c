@@ -30,7 +30,8 @@ static enum status truth_form_take_row(struct json *json, struct truth_form_row 
     static const struct json_field fields[] = {
         {"subject", truth_form_take_subject, false, "expected text"},
         {"question", truth_form_take_question, false, "expected 32 hexadecimal digits"},
-        {"truth", truth_form_take_truth, true, "expected a hypothesis, or null if it will never be known"},
+        {"truth", truth_form_take_truth, true,
+         "expected a hypothesis, \"outage\", or null if it will never be known"},
     };
     uint64_t present;
     *ret_row = (struct truth_form_row){.subject.data = NULL};
@@ -55,10 +56,15 @@ static enum status truth_form_take_correct(struct json *json, void *context) {
     return json_take_bool(json, &((struct truth_reading *)context)->form->is_correction);
 }
 
+static enum status truth_form_take_dry_run(struct json *json, void *context) {
+    return json_take_bool(json, &((struct truth_reading *)context)->form->is_dry_run);
+}
+
 enum status truth_form_take(struct json *json, struct truth_form *ret_form, struct refusal *ret_refusal) {
     static const struct json_field fields[] = {
         {"answers", truth_form_take_rows, true, "expected a list of at most 10000 objects"},
         {"correct", truth_form_take_correct, false, "expected true or false"},
+        {"dry_run", truth_form_take_dry_run, false, "expected true or false"},
     };
     struct truth_reading reading = {.form = ret_form};
     uint64_t present;

@@ -1,6 +1,6 @@
 /* What a checker says of a topic's questions, as JSON (docs/clients/api.md, "Track records"):
  *
- *     {answers: [{subject | question, truth: a hypothesis or null} ...], correct} */
+ *     {answers: [{subject | question, truth: a hypothesis, "outage" or null} ...], correct, dry_run} */
 #ifndef API_TRUTH_FORM_H
 #define API_TRUTH_FORM_H
 
@@ -18,6 +18,7 @@ struct truth_form_row {
 
 struct truth_form {
     bool is_correction;
+    bool is_dry_run; /* the rows are judged, and none is sent */
     uint32_t count;
     struct truth_form_row *rows; /* malloc'ed, also on failure; they borrow from the JSON text */
 };

@@ -29,10 +29,24 @@ struct health_track {
 /* Troubles. Each of these writes the detail of one, or nothing if that does not apply. */
 
 static void health_tracks_no_checker(struct text *detail, const struct health_track *of) {
-    const struct slice checker = of->topic->terms.track.checker;
-    if (!roster_has_name(render_roster(of->machine), checker))
-        text_format(detail, "the checker %.*s is no member any more, so nobody can answer", (int)checker.bytes,
-                    (const char *)checker.data);
+    const struct slice lone = track_lone_checker(&of->topic->terms.track);
+    struct track_roles roles;
+    track_roles_of(render_roster(of->machine), &of->topic->terms.track, &roles);
+    if (member_set_count(&roles.checkers) >= roles.needed) return;
+    if (lone.bytes > 0)
+        text_format(detail, "the checker %.*s is no member any more, so nobody can answer", REFUSAL_QUOTE(lone));
+    else
+        text_format(detail, "an answer takes %" PRIu32 " votes, and only %" PRIu32 " of the members are checkers",
+                    roles.needed, member_set_count(&roles.checkers));
+}
+
+static void health_tracks_few_stations(struct text *detail, const struct health_track *of) {
+    const struct roster *roster = render_roster(of->machine);
+    struct track_roles roles;
+    track_roles_of(roster, &of->topic->terms.track, &roles);
+    if (member_set_count(&roles.stations) < roles.quorum)
+        text_format(detail, "a verdict takes %" PRIu32 " stations, and only %" PRIu32 " of the members are",
+                    roles.quorum, member_set_count(&roles.stations));
 }
 
 static void health_tracks_over_bound(struct text *detail, const struct health_track *of) {
@@ -60,28 +74,68 @@ static void health_tracks_overdue(struct text *detail, const struct health_track
                     of->track->missed == 1 ? "answer has" : "answers have");
 }
 
+static enum track_reason health_tracks_reason(const struct health_track *of, uint32_t call) {
+    return track_record_judge(&of->track->record, of->track->one_in, 0, call);
+}
+
+/* Calls that outrun their stakes are a trouble only if that stops every verdict. */
 static void health_tracks_waiting(struct text *detail, const struct health_track *of) {
-    if (of->track->record.waiting >= of->topic->terms.track.waiting_max)
+    const struct track_record *record = &of->track->record;
+    const uint32_t waiting_max = of->topic->terms.track.waiting_max;
+    uint32_t held = 0, free = 0;
+    for (uint32_t h = 0; h < record->hypotheses_count; h++) {
+        held += health_tracks_reason(of, h) == REASON_TOO_MANY_WAITING;
+        free += health_tracks_reason(of, h) == REASON_NONE;
+    }
+    if (waiting_max > 0 && record->waiting >= waiting_max)
         text_format(detail, "%" PRIu64 " verdicts await their answers, and no more are given from %" PRIu32 " on",
-                    of->track->record.waiting, of->topic->terms.track.waiting_max);
+                    record->waiting, waiting_max);
+    else if (held > 0 && free == 0)
+        text_format(detail,
+                    "%" PRIu64 " questions await their answers, which is all that the confirmed calls can cover",
+                    of->track->due);
+}
+
+/* Apart from the bound and the calls that wait. */
+static bool health_tracks_lacks_credit(const struct track_record *record, uint32_t call) {
+    return track_judge_credit(record, call) == REASON_LOW_CREDIT;
 }
 
 static uint32_t health_tracks_count_lacking(const struct track_record *record) {
     uint32_t count = 0;
-    for (uint32_t h = 0; h < record->hypotheses_count; h++) count += record->of[h].credit < TRACK_CREDIT_NEEDED;
+    for (uint32_t h = 0; h < record->hypotheses_count; h++) count += health_tracks_lacks_credit(record, h);
     return count;
 }
 
 static void health_tracks_put_credits(struct text *detail, const struct health_track *of) {
     const struct track_record *record = &of->track->record;
-    for (uint32_t h = 0; h < record->hypotheses_count; h++)
-        if (record->of[h].credit < TRACK_CREDIT_NEEDED)
-            text_format(detail, "%s%.*s has %" PRIu32,
-                        detail->bytes > 0 ? ", " : "a verdict takes a credit of 50, and ",
-                        REFUSAL_QUOTE(of->topic->terms.hypotheses[h]), record->of[h].credit);
+    const int needed = track_credit_needed(record);
+    text_format(detail, "a verdict takes a credit of %d, and", needed);
+    for (uint32_t h = 0, named = 0; h < record->hypotheses_count; h++) {
+        const struct track_counts *counts = &record->of[h];
+        if (!health_tracks_lacks_credit(record, h)) continue;
+        text_format(detail, "%s %.*s has %" PRId64, named++ > 0 ? "," : "",
+                    REFUSAL_QUOTE(of->topic->terms.hypotheses[h]), counts->credit);
+        if (counts->credit >= needed)
+            text_format(detail,
+                        " but only %" PRIu64 " confirmed calls for %" PRIu64 " verdicts that were not confirmed",
+                        counts->confirmed, counts->mistaken + track_unchecked(counts) - counts->awaited);
+    }
     text_format(detail, "; answers so far: %" PRIu64 ", due: %" PRIu64, of->track->answers, of->track->due);
 }
-_Static_assert(TRACK_CREDIT_NEEDED == 50 && TRACK_CREDIT_LOSS == 4, "the sentences here say so");
+_Static_assert(TRACK_STAKE == 4, "the sentences here say so");
+
+static void health_tracks_unseen(struct text *detail, const struct health_track *of) {
+    const struct track_record *record = &of->track->record;
+    bool is_held = false;
+    for (uint32_t h = 0; h < record->hypotheses_count; h++)
+        is_held |= health_tracks_reason(of, h) == REASON_UNSEEN_RIVAL;
+    for (uint32_t h = 0; is_held && h < record->hypotheses_count; h++)
+        if (record->of[h].answered < of->track->one_in)
+            text_format(detail, "%s%.*s has been the answer %" PRIu64 " times, and ruling it out takes %" PRIu32,
+                        detail->bytes > 0 ? "; " : "", REFUSAL_QUOTE(of->topic->terms.hypotheses[h]),
+                        record->of[h].answered, of->track->one_in);
+}
 
 /* It is worth a warning only once questions have gone without a verdict. */
 static bool health_tracks_is_stopped(const struct health_track *of) {
@@ -101,6 +155,7 @@ static void health_tracks_some_credit(struct text *detail, const struct health_t
 
 static bool health_tracks_is_silent(const struct health_track *of, uint32_t member) {
     const struct juror *juror = machine_juror(of->machine, of->topic->name, member);
+    if (!member_set_has(&machine_track_roles(of->machine, of->topic->name)->stations, member)) return false;
     return juror_is_silent(juror) || juror->shortfall > 0 ||
            machine_stalled_for(of->machine, of->topic->name, member) > 0;
 }
@@ -162,8 +217,8 @@ static void health_tracks_astray(struct text *detail, const struct health_track 
     uint32_t named = 0;
     machine_track_agreement(of->machine, of->topic->name, &agreement);
     for (uint32_t m = 0; m < roster->members; m++)
-        if (roster_has(roster, m) && health_tracks_judge_sensor(of, &agreement, m, clause) &&
-            named++ < HEALTH_TRACKS_NAMED_MAX)
+        if (member_set_has(&machine_track_roles(of->machine, of->topic->name)->stations, m) &&
+            health_tracks_judge_sensor(of, &agreement, m, clause) && named++ < HEALTH_TRACKS_NAMED_MAX)
             text_format(detail, "%s%s %s", named > 1 ? "; " : "of the newest answered questions, ", roster->names[m],
                         clause);
     if (named > HEALTH_TRACKS_NAMED_MAX)
@@ -171,8 +226,8 @@ static void health_tracks_astray(struct text *detail, const struct health_track 
 }
 
 #define HEALTH_TRACKS_DUE "To see what is due: credimus answer MEMBER_DIR --due --topic TOPIC"
-#define HEALTH_TRACKS_CREDIT                                                                                                          \
-    "Each call that the checker confirms adds 1, and a wrong or overdue one takes 4. If the credit stays low although answers come, " \
+#define HEALTH_TRACKS_CREDIT                                                                                                        \
+    "Each call that an answer confirms adds 1, and a wrong or overdue one takes 4. If the credit stays low although answers come, " \
     "the sensors are too weak or wrong, which `credimus backtest` shows. " HEALTH_TRACKS_DUE
 
 static const struct {
@@ -181,21 +236,27 @@ static const struct {
 } health_tracks_kinds[] = {
     {health_tracks_no_checker,
      {"track_no_checker", HEALTH_WARNING, "A TOPIC HAS LOST ITS CHECKER",
-      "Admit that member again, or begin a new record with another checker: credimus topic propose MEMBER_DIR TOPIC --checker CHECKER"}},
+      "Admit that member again, or name other checkers: credimus topic propose MEMBER_DIR TOPIC --checkers NAMES"}},
+    {health_tracks_few_stations,
+     {"track_few_stations", HEALTH_WARNING, "A TOPIC HAS TOO FEW STATIONS",
+      "Name more stations: credimus topic propose MEMBER_DIR TOPIC --stations NAMES"}},
     {health_tracks_over_bound,
      {"track_over_bound", HEALTH_WARNING, "A TRACK RECORD IS OVER ITS BOUND",
       "The other hypotheses get no verdicts until further answers bring it within the bound, so keep answering, overdue verdicts first. "
       "See whether the sensors have failed. If the answers were wrong: credimus answer CHECKER_DIR --from FILE --correct --topic TOPIC"}},
     {health_tracks_overdue,
      {"track_overdue", HEALTH_WARNING, "ANSWERS ARE OVERDUE",
-      "This ends when the checker answers again, and has answered each overdue verdict. If it needs more time, propose a longer --answer-within. " HEALTH_TRACKS_DUE}},
+      "This ends when the checkers answer again, and have answered each overdue verdict. If they need more time, propose a longer --answer-within. " HEALTH_TRACKS_DUE}},
     {health_tracks_waiting,
      {"track_waiting", HEALTH_WARNING, "TOO MANY VERDICTS AWAIT THEIR ANSWERS",
-      "Verdicts resume when the checker answers some, or with a higher --waiting-max. " HEALTH_TRACKS_DUE}},
+      "Verdicts resume when the checkers answer some. If the topic has a --waiting-max, a higher one may do too. " HEALTH_TRACKS_DUE}},
     {health_tracks_no_credit,
      {"track_no_credit", HEALTH_WARNING, "TOO FEW ANSWERS FOR ANY VERDICT", HEALTH_TRACKS_CREDIT}},
     {health_tracks_some_credit,
      {"track_low_credit", HEALTH_OK, "TOO FEW ANSWERS FOR SOME VERDICTS", HEALTH_TRACKS_CREDIT}},
+    {health_tracks_unseen,
+     {"track_unseen_rival", HEALTH_OK, "A HYPOTHESIS HAS TOO SELDOM BEEN TRUE",
+      "The other hypotheses get verdicts once the record shows that this one is found. Report and answer past cases of it, or propose a lower --one-in."}},
     {health_tracks_silent,
      {"station_silent", HEALTH_WARNING, "STATIONS ARE SILENT",
       "This ends once they report again, and questions have had their quorum for a while. See whether their programs run, and use the same subjects. "
@@ -269,10 +330,11 @@ static void health_tracks_put_counts(struct text *text, const char *name, const 
     static const char *const states[] = {"answered", "right", "wrong", "overdue", "forfeited", "credit"};
     for (uint32_t h = 0; h < of->track->record.hypotheses_count; h++) {
         const struct track_counts *all = &of->track->record.of[h];
-        const uint64_t counts[] = {all->answered, all->right, all->wrong, all->overdue, all->forfeited, all->credit};
+        const double counts[] = {(double)all->answered, (double)all->right,     (double)all->wrong,
+                                 (double)all->overdue,  (double)all->forfeited, (double)all->credit};
         for (size_t i = 0; i < sizeof states / sizeof *states; i++)
             health_tracks_put_line(text, name, of, "hypothesis", of->topic->terms.hypotheses[h], states[i],
-                                   (double)counts[i]);
+                                   counts[i]);
     }
 }
 

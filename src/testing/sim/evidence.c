@@ -92,7 +92,7 @@ static bool each_item(struct sim_member *body, const struct hash *batch, on_item
     while (items_next(&cursor, &word.item, &word.bytes) == STATUS_OK) {
         if (!is_of_client(&word.item)) continue;
         /* A checker has one answer to a question in flight, so an abandoned one gives way to its later word. */
-        const bool is_truth = word.item.kind == ITEM_TRUTH && word.item.truth.value >= TRUTH_UNKNOWN;
+        const bool is_truth = word.item.kind == ITEM_TRUTH && !truth_is_draw(word.item.truth.value);
         name_item(word.author, is_truth ? slice_of(word.item.truth.question.bytes, QUESTION_ID_BYTES) : word.bytes,
                   &word.name);
         if (!on(body, &word)) return false;

@@ -1,24 +1,29 @@
 /* A topic of questions (--record) must keep its track record through all that can befall it. So sensors fall silent and fail for a while,
- * liars report the opposite, and the checker is late, slips and corrects itself, while the terms change. oracle/track_oracle.h checks
+ * liars report the opposite, and the checkers are late, slip, lie and correct themselves, while the terms change. oracle/track_oracle.h checks
  * the results, as the first honest member executes each height. */
 #include <inttypes.h>
 
-#include "machine/questions/track_reads.h"
+#include "base/heap.h"
+#include "codec/cbor.h"
+#include "machine/questions/polls.h"
 #include "machine/topic_reads.h"
 #include "oracle/track_oracle.h"
 #include "sim/world.h"
 #include "wire/juries/round.h"
 
 enum { TRACKS_TICK_US = 100000, TRACKS_PER_TICK = 6, TRACKS_SPELL_US = 1500000 };
+/* Their names must fit the terms. */
+enum { SIM_TRACKS_NAMED_MAX = 64 };
 
 /* More than eight take a second word in a row. */
 static uint32_t sim_tracks_hypotheses(const struct sim *sim) {
     return sim->config.seed % 4 == 0 ? TRACK_HYPOTHESES_MAX : 2 + sim->config.seed % 2;
 }
 
-/* One of the last two hypotheses, or the other one. */
+/* Mostly one of the last two hypotheses, or the next one. A verdict takes some answers for each of the others too. */
 static uint32_t sim_tracks_truth(const struct sim *sim, const struct question_id *question, bool is_other) {
-    return sim_tracks_hypotheses(sim) - 1 - (question->bytes[0] + (uint32_t)is_other) % 2;
+    const uint32_t count = sim_tracks_hypotheses(sim);
+    return count - 1 - (question->bytes[0] + (uint32_t)is_other) % (question->bytes[2] % 2 == 0 ? count : 2);
 }
 
 /* Whether the run is in a spell of this kind, which takes about one part in eight of its time. */
@@ -29,10 +34,29 @@ static bool sim_tracks_in_spell(const struct sim *sim, uint64_t kind) {
 
 /* The workload. */
 
-void sim_tracks_proposal(const struct sim_member *body, uint32_t checker, uint32_t one_in,
+static bool sim_tracks_name_precedes(const void *a, const void *b) {
+    return slice_precedes(*(const struct slice *)a, *(const struct slice *)b);
+}
+
+/* The members of a set, or this one if it has none. They are written into the room. */
+static struct name_list sim_tracks_names(const struct sim_member *body, const struct member_set *members,
+                                         struct writer *room) {
+    const struct roster *roster = machine_roster(body->machine);
+    const size_t at = room->bytes;
+    struct slice names[MEMBERS_MAX];
+    uint32_t count = 0;
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && member_set_has(members, m)) names[count++] = slice_of_text(roster->names[m]);
+    if (count == 0) names[count++] = slice_of_text(roster->names[body->number]);
+    heap_sort(names, count, sizeof *names, sim_tracks_name_precedes);
+    for (uint32_t i = 0; i < count; i++) cbor_put_text(room, names[i]);
+    return (struct name_list){count, slice_of(room->data + at, room->bytes - at)};
+}
+
+void sim_tracks_proposal(const struct sim_member *body, uint32_t checker, uint32_t one_in, struct writer *room,
                          struct item_topic *ret_topic) {
     static const char names[TRACK_HYPOTHESES_MAX + 1] = "0123456789abcdef";
-    const struct roster *roster = machine_roster(body->machine);
+    struct member_set lone = {0};
     struct topic_terms *terms = &ret_topic->terms;
     *ret_topic = (struct item_topic){.name = slice_of_text(SIM_TRACKED)};
     topic_terms_default(MODE_TRACKED, terms);
@@ -41,25 +65,50 @@ void sim_tracks_proposal(const struct sim_member *body, uint32_t checker, uint32
     terms->lifetime_us = SIM_BALLOT_LIFE_US;
     terms->terms = (struct terms){.window_us = TRACKS_TICK_US, .one_in = one_in};
     terms->jury.deadline_us = UINT64_C(10) * TRACKS_TICK_US;
-    terms->track.checker = slice_of_text(roster->names[roster_has(roster, checker) ? checker : body->number]);
+    (void)member_set_add(&lone, checker);
+    terms->track.checkers = sim_tracks_names(body, &lone, room);
+    terms->track.answers_needed = 1;
+    terms->track.waiting_max = TRACK_WAITING_DEFAULT_13;
     terms->track.answer_within_us = 2 * TRACK_ANSWER_WITHIN_MIN_US;
 }
 
-/* Most changes keep the record. */
+static struct name_list sim_tracks_most(struct sim *sim, const struct sim_member *witness, struct writer *room) {
+    struct member_set members = {0};
+    for (uint32_t m = 0; m < sim->config.members && m < SIM_TRACKS_NAMED_MAX; m++)
+        if (prng_chance(&sim->workload, 5, 6)) (void)member_set_add(&members, m);
+    return sim_tracks_names(witness, &members, room);
+}
+
+/* The terms come with a lone checker, and one time in four they keep it. */
+static void sim_tracks_choose_roles(struct sim *sim, const struct sim_member *witness, struct writer *room,
+                                    struct track_terms *terms) {
+    const uint64_t kind = prng_below(&sim->workload, 4);
+    if (kind > 0) terms->checkers = kind == 1 ? sim_tracks_most(sim, witness, room) : (struct name_list){0};
+    if (kind > 0)
+        terms->answers_needed = (uint32_t)prng_below(&sim->workload, kind == 1 ? terms->checkers.count + 1 : 3);
+    if (kind > 0) terms->check_one_in = 1;
+    if (prng_chance(&sim->workload, 1, 4)) terms->stations = sim_tracks_most(sim, witness, room);
+    if (prng_chance(&sim->workload, 1, 2)) terms->waiting_max = 0;
+    terms->restarts += prng_chance(&sim->workload, 1, 6);
+}
+
+/* Most changes keep the record. Submitting can execute a block, so the proposal borrows nothing from the state. */
 static void sim_tracks_propose(struct sim *sim, const struct sim_member *witness, const struct topic_terms *now) {
-    char checker[MEMBER_NAME_BYTES_MAX];
+    uint8_t names[3 * TRACK_CHECKERS_BYTES_MAX];
+    struct writer room = writer_of(names, sizeof names);
     struct item item = {.kind = ITEM_TOPIC};
     struct topic_terms *terms = &item.topic.terms;
+    const bool has_stakes = machine_roster(witness->machine)->rules >= RULES_STAKES;
     sim_tracks_proposal(witness, (uint32_t)prng_below(&sim->workload, sim->config.members),
-                        3 + (uint32_t)prng_below(&sim->workload, 3), &item.topic);
-    if (now != NULL && prng_chance(&sim->workload, 3, 4)) {
+                        3 + (uint32_t)prng_below(&sim->workload, 3), &room, &item.topic);
+    if (now != NULL && !has_stakes && prng_chance(&sim->workload, 3, 4)) {
         terms->terms.one_in = now->terms.one_in;
-        terms->track.checker = now->track.checker;
+        terms->track.checkers = name_list_unite(now->track.checkers, (struct name_list){0}, &room);
     }
-    terms->track.checker =
-        slice_of(memcpy(checker, terms->track.checker.data, terms->track.checker.bytes), terms->track.checker.bytes);
     terms->track.check_one_in += prng_chance(&sim->workload, 1, 3);
     terms->track.waiting_max = 10u << prng_below(&sim->workload, 5);
+    terms->track.restarts = now != NULL ? now->track.restarts : 0;
+    if (has_stakes) sim_tracks_choose_roles(sim, witness, &room, &terms->track);
     terms->track.answer_within_us =
         TRACK_ANSWER_WITHIN_MIN_US + prng_below(&sim->workload, 2 * TRACK_ANSWER_WITHIN_MIN_US);
     item.topic.is_end = now != NULL && prng_chance(&sim->workload, 1, 12);
@@ -88,6 +137,15 @@ static void sim_tracks_tell(struct sim *sim, uint32_t member, uint64_t back) {
     sim_topics_submit(sim, member, &item);
 }
 
+/* The reference is down for one question in sixteen. A liar says the opposite. */
+static int32_t sim_tracks_vote(struct sim *sim, const struct sim_member *checker, const struct waiting_question *one,
+                               uint64_t slip) {
+    if (slip == 0) return TRUTH_UNKNOWN;
+    if (one->votes.bytes > 0 && one->id.bytes[1] % 16 == 0) return TRUTH_OUTAGE;
+    return (int32_t)sim_tracks_truth(sim, &one->id,
+                                     slip == 1 || (one->votes.bytes > 0 && sim->liar[checker->number]));
+}
+
 /* Submitting can execute a block, so the answers are gathered first. */
 static void sim_tracks_answer(struct sim *sim, const struct sim_member *checker) {
     struct item_truth truths[8 * TRACKS_PER_TICK];
@@ -95,13 +153,12 @@ static void sim_tracks_answer(struct sim *sim, const struct sim_member *checker)
     for (struct waiting_question one = {.link = 0};
          count < sizeof truths / sizeof *truths &&
          machine_waiting_next(checker->machine, slice_of_text(SIM_TRACKED), false, &one);) {
-        const uint32_t truth = sim_tracks_truth(sim, &one.id, false);
+        const uint32_t said = one.votes.bytes > 0 ? vote_value(one.votes.data[checker->number]) : one.question.answer;
         const uint64_t slip = prng_below(&sim->workload, 100);
-        if (!one.is_drawn || one.question.answer == truth || one.question.answer == TRACK_PASSED_OVER || slip >= 60)
-            continue;
-        truths[count++] = (struct item_truth){
-            one.id, slip == 0 ? TRUTH_UNKNOWN : (int32_t)sim_tracks_truth(sim, &one.id, slip == 1),
-            !waiting_is_awaited(&one)};
+        const bool is_content =
+            said == polls_value_of(&(struct item_truth){.value = sim_tracks_vote(sim, checker, &one, 2)});
+        if (!one.is_drawn || is_content || one.question.answer == TRACK_PASSED_OVER || slip >= 60) continue;
+        truths[count++] = (struct item_truth){one.id, sim_tracks_vote(sim, checker, &one, slip), said != TRACK_NONE};
     }
     for (size_t i = 0; i < count; i++)
         sim_topics_submit(sim, checker->number, &(struct item){.kind = ITEM_TRUTH, .truth = truths[i]});
@@ -118,8 +175,8 @@ static void sim_tracks_act(struct sim *sim, const struct sim_member *body) {
     for (uint64_t back = 0; back < TRACKS_PER_TICK && sim_tracks_find(body, &topic); back++)
         if (prng_chance(&sim->workload, 15, 16)) sim_tracks_tell(sim, body->number, back);
     if (!sim_tracks_find(body, &topic) || sim_tracks_in_spell(sim, 1) || sim_tracks_in_spell(sim, 2)) return;
-    const char *name = machine_roster(body->machine)->names[body->number];
-    if (slice_equal(topic.record.terms.track.checker, slice_of_text(name))) sim_tracks_answer(sim, body);
+    if (member_set_has(&machine_track_roles(body->machine, topic.record.name)->checkers, body->number))
+        sim_tracks_answer(sim, body);
 }
 
 void sim_on_tracks(struct sim *sim) {

@@ -563,7 +563,7 @@ void sim_jury_close(struct sim *sim);
 /* tracks.c */
 #define SIM_TRACKED "sensors"
 /* The checker's name is borrowed from the body's roster. */
-void sim_tracks_proposal(const struct sim_member *body, uint32_t checker, uint32_t one_in,
+void sim_tracks_proposal(const struct sim_member *body, uint32_t checker, uint32_t one_in, struct writer *room,
                          struct item_topic *ret_topic);
 /* Without its values, on the question that is so many before the present one. The body must be running. */
 struct item_tell sim_tracks_report(const struct sim_member *body, uint64_t back, char ret_text[SIM_ROUND_BYTES]);

@@ -100,8 +100,12 @@ static void backtest_answer(struct backtest_replay *replay, size_t at) {
     if (truth == CREDIMUS_NO_ANSWER || !backtest_find_due(replay, at, &question)) return;
     (void)backtest_gather(replay, at, NULL);
     replay->record->unknown += truth == CREDIMUS_BACKTEST_UNKNOWN;
+    replay->record->outages += truth == CREDIMUS_BACKTEST_OUTAGE;
     track_answer(&replay->record->track, &replay->evidence, &question,
-                 truth == CREDIMUS_BACKTEST_UNKNOWN ? TRACK_UNKNOWN : (uint8_t)truth, 0);
+                 truth == CREDIMUS_BACKTEST_UNKNOWN  ? TRACK_UNKNOWN
+                 : truth == CREDIMUS_BACKTEST_OUTAGE ? TRACK_OUTAGE
+                                                     : (uint8_t)truth,
+                 0);
 }
 
 static void backtest_close(struct backtest_replay *replay, size_t at) {
@@ -122,7 +126,7 @@ static const char *backtest_flaw(const struct credimus_backtest *given) {
     if (given->waiting_max > TRACK_WAITING_MAX) return "waiting_max: expected at most 100,000,000";
     if (given->check_one_in > TRACK_CHECK_ONE_IN_MAX) return "check_one_in: expected at most 1,000,000";
     for (size_t at = 0; at < given->questions; at++)
-        if (given->truths[at] < CREDIMUS_BACKTEST_UNKNOWN || given->truths[at] >= (int32_t)given->hypotheses)
+        if (given->truths[at] < CREDIMUS_BACKTEST_OUTAGE || given->truths[at] >= (int32_t)given->hypotheses)
             return "truths: one is no hypothesis";
     return NULL;
 }
@@ -132,7 +136,6 @@ static struct credimus_backtest backtest_terms_of(struct credimus_backtest terms
     terms.truths = NULL;
     if (terms.one_in == 0) terms.one_in = TRACK_ONE_IN_DEFAULT;
     if (terms.answer_every == 0) terms.answer_every = BACKTEST_ANSWER_EVERY_DEFAULT;
-    if (terms.waiting_max == 0) terms.waiting_max = TRACK_WAITING_DEFAULT;
     if (terms.check_one_in == 0) terms.check_one_in = 1;
     return terms;
 }
@@ -144,7 +147,8 @@ int credimus_backtest_run(const struct credimus_backtest *backtest, int8_t *verd
     const char *flaw = backtest_flaw(backtest);
     if (flaw != NULL) return backtest_refuse(flaw, fault);
     if (size < sizeof *record) return (int)library_refuse(STATUS_NO_SPACE, "size: see credimus_backtest_size", fault);
-    struct backtest_replay replay = {backtest, record, .quorum = quorum_size(backtest->sensors, THRESHOLD_DEFAULT)};
+    struct backtest_replay replay = {backtest, record,
+                                     .quorum = track_quorum(backtest->sensors, backtest->sensors, THRESHOLD_DEFAULT)};
     replay.verdicts = verdicts;
     replay.reasons = reasons;
     replay.evidence = (struct track_evidence){replay.steps, backtest->sensors, quorum_minority(backtest->sensors)};

@@ -15,7 +15,7 @@ struct credimus_backtest_record {
     uint64_t reasons[TRACK_REASONS];               /* how many questions had each */
     uint64_t first_verdicts[TRACK_HYPOTHESES_MAX]; /* the question's number from 1, or 0 */
     uint64_t silences[MEMBERS_MAX];
-    uint64_t unanswered, unknown; /* of the due questions */
+    uint64_t unanswered, unknown, outages; /* of the due questions */
 };
 
 /* Most topics have two hypotheses, and a call would cost more than the copy. */

@@ -61,7 +61,7 @@ static void backtest_put_remedy(struct prose *prose, const struct credimus_backt
     const bool lacks_answers = record->unanswered + record->unknown > 0;
     if (reason == REASON_NO_QUORUM)
         prose_put(prose, " It takes %u of the %u sensors. Check that they name the questions alike.",
-                  quorum_size(terms->sensors, THRESHOLD_DEFAULT), terms->sensors);
+                  track_quorum(terms->sensors, terms->sensors, THRESHOLD_DEFAULT), terms->sensors);
     else if (reason == REASON_WEAK_EVIDENCE && quorum_minority(terms->sensors) > 0)
         prose_put(
             prose,
@@ -73,15 +73,22 @@ static void backtest_put_remedy(struct prose *prose, const struct credimus_backt
         prose_put(
             prose,
             " A hypothesis needs %d confirmed calls, and each wrong or unanswered one takes %d of those away. A longer history or earlier answers may help.",
-            TRACK_CREDIT_NEEDED, TRACK_CREDIT_LOSS);
+            TRACK_CREDIT_NEEDED, TRACK_STAKE);
+    else if (reason == REASON_UNSEEN_RIVAL)
+        prose_put(prose, " At 1 in %u, each hypothesis must have been the answer %u times before it is ruled out.",
+                  terms->one_in, terms->one_in);
     else if (lacks_answers)
         prose_put(prose, " Verdicts without an answer count towards that, so answer every question.");
     else if (reason == REASON_OVER_BOUND)
         prose_put(prose,
                   " Earlier answers would stop a run of wrong verdicts sooner. Or allow more errors than 1 in %u.",
                   terms->one_in);
-    else
+    else if (terms->waiting_max > 0)
         prose_put(prose, " Answer sooner, or let more than %u wait.", terms->waiting_max);
+    else
+        prose_put(prose,
+                  " Each call that waits stakes %d confirmed ones, so answer sooner, or give a longer history.",
+                  TRACK_STAKE);
 }
 
 void backtest_put_remarks(struct prose *prose, const struct credimus_backtest_record *record,
@@ -102,6 +109,9 @@ void backtest_put_remarks(struct prose *prose, const struct credimus_backtest_re
             prose,
             "Of the due answers, %ju are missing and so overdue, and %ju are unknown. A verdict on such a question counts as wrong under each rival.\n",
             record->unanswered, record->unknown);
+    if (record->outages > 0)
+        prose_put(prose, "Of the due answers, %ju are outages. Those cost credit, and don't count as wrong.\n",
+                  record->outages);
 }
 
 /* Only for the text, since the report and the JSON have them in a table. */

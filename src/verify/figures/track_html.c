@@ -176,8 +176,8 @@ static void track_html_put_hypothesis(const struct track_html *html, uint32_t h)
         track_html_put_plot(html, h);
         html_put_key(html->prose, parts, TRACK_HTML_PARTS);
     }
-    prose_put(html->prose, "<p class='note'>Calls for <bdi>%.*s</bdi> have a credit of %u, and need %d. ",
-              PROSE_SLICE(name), track->record.of[h].credit, TRACK_CREDIT_NEEDED);
+    prose_put(html->prose, "<p class='note'>Calls for <bdi>%.*s</bdi> have a credit of %jd, and need at least %d. ",
+              PROSE_SLICE(name), track->record.of[h].credit, track_credit_needed(&track->record));
     if (reason == REASON_NONE)
         prose_put(html->prose, "The next one would be a verdict.</p>\n");
     else

@@ -9,7 +9,7 @@ _Static_assert(CREDIMUS_TRACK_HYPOTHESES_MAX == TRACK_HYPOTHESES_MAX &&
                "any record fits");
 _Static_assert(CREDIMUS_NO_QUORUM == REASON_NO_QUORUM && CREDIMUS_WEAK_EVIDENCE == REASON_WEAK_EVIDENCE &&
                    CREDIMUS_OVER_BOUND == REASON_OVER_BOUND && CREDIMUS_TOO_MANY_WAITING == REASON_TOO_MANY_WAITING &&
-                   CREDIMUS_LOW_CREDIT == REASON_LOW_CREDIT,
+                   CREDIMUS_LOW_CREDIT == REASON_LOW_CREDIT && CREDIMUS_UNSEEN_RIVAL == REASON_UNSEEN_RIVAL,
                "the public numbers are the record's");
 _Static_assert(sizeof(struct credimus_case) == 432, "the reason lies in what was padding for earlier programs");
 
@@ -66,7 +66,8 @@ void library_fill_track(struct credimus_track *track, const struct verify_result
     track->since_height = record->since_height;
     track->since_us = record->since_us;
     for (uint32_t h = 0; h < record->hypotheses_count; h++) track->of[h] = library_track_counts(&record->of[h]);
-    memcpy(track->checker, terms->checker.data, terms->checker.bytes);
+    const struct slice lone = track_lone_checker(terms);
+    if (lone.bytes > 0) memcpy(track->checker, lone.data, lone.bytes);
     struct writer text = writer_of(track->text, TRACK_WORDS_BYTES_MAX);
     const struct track_words words = verify_track_words(belief, &result->track);
     track_words_put(&text, &words, "");

@@ -27,5 +27,7 @@ endforeach
 # Not for the quick build: --wrap does not reach calls within one unit.
 test('memos', executable('test_machine_memos', 'test_memos.c', dependencies: [machine_world_dep, machine_stage_dep, machine_dep, cmocka],
   link_args: '-Wl,--wrap=memos_find'), suite: ['machine', 'slow'])
-test('tracks', executable('test_machine_tracks', 'test_tracks.c', dependencies: [machine_world_dep, machine_stage_dep, oracle_dep, cmocka]),
-  suite: 'machine')
+foreach name : ['tracks', 'polls']
+  test(name, executable('test_machine_' + name, 'test_' + name + '.c', dependencies: [machine_world_dep, machine_stage_dep, oracle_dep, cmocka]),
+    suite: 'machine')
+endforeach

@@ -1,148 +1,6 @@
-/* Topics of questions in the state machine: the promise under any reports, answers, corrections and delays, and then refusals, room,
- * members and snapshots. */
-#include <stdio.h>
-
-#include "../crypto/seeded.h"
-#include "machine/state.h"
-#include "oracle/track_oracle.h"
-#include "stage.h"
-#include "wire/juries/round.h"
-
-#define RIG_HOUR_US UINT64_C(3600000000)
-#define RIG_WEEK_US (168 * RIG_HOUR_US)
-
-struct rig {
-    struct stage stage;
-    struct item proposal;
-    struct track_oracle *oracle; /* NULL: it is not asked */
-    struct member_set liars;
-    uint32_t members, next; /* the number of the next question */
-};
-
-static const struct track *rig_track(const struct rig *rig) {
-    return machine_track(machine_of(&rig->stage), slice_of_text("t"));
-}
-
-static void rig_add(struct rig *rig, uint32_t member, struct item item) {
-    book_item(rig->stage.book, &item);
-    if (rig->oracle != NULL) track_oracle_hear_item(rig->oracle, machine_of(&rig->stage), member, &item);
-}
-
-/* Executes what was added as a block of that member, after so long. Returns the status of its last refused item. */
-static enum status rig_send(struct rig *rig, uint32_t member, uint64_t after_us) {
-    struct stage *stage = &rig->stage;
-    const size_t first_leaf = stage->world->leaves_count;
-    stage->now_us += after_us;
-    empty_block(stage, member);
-    for (size_t i = first_leaf; rig->oracle != NULL && i < stage->world->leaves_count; i++) {
-        struct record_belief verdict;
-        enum record_kind kind;
-        if (record_belief_read(slice_of(stage->world->leaves[i].bytes, stage->world->leaves[i].bytes_count), &kind,
-                               &verdict) == STATUS_OK)
-            track_oracle_hear_verdict(rig->oracle, machine_of(stage), &verdict);
-    }
-    const char *difference =
-        rig->oracle != NULL ? track_oracle_check(rig->oracle, machine_of(stage), &rig->liars) : NULL;
-    if (difference != NULL)
-        fail_msg("%s, at height %llu", difference, (unsigned long long)machine_height(machine_of(stage)));
-    return world_last_refusal(stage->world);
-}
-
-static void rig_agree(struct rig *rig, struct item item) {
-    const uint32_t quorum = machine_of(&rig->stage)->setting.context.quorum;
-    for (uint32_t m = 0; m < quorum; m++) {
-        rig_add(rig, m, item);
-        assert_int_equal(rig_send(rig, m, 0), STATUS_OK);
-    }
-}
-
-static struct rig rig_on(struct stage stage, uint32_t hypotheses_count) {
-    static const char names[] = "0123456789abcdef";
-    struct rig rig = {stage,
-                      {.kind = ITEM_TOPIC, .topic.name = slice_of_text("t")},
-                      track_oracle_new("t"),
-                      .members = machine_heads(machine_of(&stage))};
-    struct topic_terms *terms = &rig.proposal.topic.terms;
-    topic_terms_default(MODE_TRACKED, terms);
-    terms->hypotheses_count = hypotheses_count;
-    for (uint32_t h = 0; h < hypotheses_count; h++) terms->hypotheses[h] = slice_of(names + h, 1);
-    terms->track.checker = slice_of_text(stage.world->genesis.member_names[0]);
-    rig_agree(&rig, rig.proposal);
-    return rig;
-}
-
-static struct stage rig_stage(uint32_t rules, uint32_t members, uint64_t budget) {
-    struct stage stage = stage_new(4);
-    struct genesis genesis;
-    world_genesis(members, budget, &genesis);
-    genesis.rules = rules;
-    world_free(stage.world);
-    stage.world = world_new_with_interval(&genesis, stage.book, 16);
-    return stage;
-}
-
-static struct rig rig_new(uint32_t members, uint32_t hypotheses_count) {
-    return rig_on(rig_stage(RULES_NEWEST, members, STATE_BYTES_MIN), hypotheses_count);
-}
-
-static void rig_end(struct rig *rig) {
-    track_oracle_free(rig->oracle);
-    stage_end(&rig->stage);
-}
-
-/* For tests whose blocks the oracle does not hear, or that are too long for it. */
-static void rig_dismiss_oracle(struct rig *rig) {
-    track_oracle_free(rig->oracle);
-    rig->oracle = NULL;
-}
-
-/* Valid until the next. It favours nothing yet. */
-static struct item rig_report(const struct rig *rig, uint32_t number) {
-    static char subject[16];
-    (void)snprintf(subject, sizeof subject, "q%u", number);
-    struct item item = {.kind = ITEM_TELL,
-                        .tell = {.subject = {slice_of_text("t"), slice_of_text(subject)},
-                                 .observation = slice_of_text(ROUND_REPORT),
-                                 .loglik_count = rig->proposal.topic.terms.hypotheses_count}};
-    assert_int_equal(machine_subject_id(machine_of(&rig->stage), &item.tell.subject, &item.tell.question), STATUS_OK);
-    return item;
-}
-
-static struct item rig_truth(const struct rig *rig, uint32_t number, int32_t value, bool is_correction) {
-    return (struct item){.kind = ITEM_TRUTH, .truth = {rig_report(rig, number).tell.question, value, is_correction}};
-}
-
-/* All members are sure of that hypothesis on so many new questions. Returns the number of the first. */
-static uint32_t rig_call(struct rig *rig, uint32_t count, uint32_t hypothesis) {
-    const uint32_t first = rig->next;
-    rig->next += count;
-    for (uint32_t m = 0; m < rig->members; m++) {
-        for (uint32_t number = first; number < rig->next; number++) {
-            struct item item = rig_report(rig, number);
-            item.tell.loglik[hypothesis] = 20 * QUANTA_PER_NAT;
-            rig_add(rig, m, item);
-        }
-        assert_int_equal(rig_send(rig, m, 0), STATUS_OK);
-    }
-    return first;
-}
-
-static enum status rig_answer(struct rig *rig, uint32_t first, uint32_t count, int32_t value, bool is_correction) {
-    for (uint32_t number = first; number < first + count; number++)
-        rig_add(rig, 0, rig_truth(rig, number, value, is_correction));
-    return rig_send(rig, 0, 0);
-}
-
-static void rig_earn(struct rig *rig, uint32_t count, uint32_t hypothesis) {
-    assert_int_equal(rig_answer(rig, rig_call(rig, count, hypothesis), count, (int32_t)hypothesis, false), STATUS_OK);
-}
-
-/* Whether a clear question gets a verdict now. It stays unanswered. */
-static bool rig_decide(struct rig *rig, uint32_t hypothesis) {
-    const uint64_t before = rig_track(rig)->record.waiting;
-    (void)rig_call(rig, 1, hypothesis);
-    return rig_track(rig)->record.waiting > before;
-}
+/* Topics of questions in the state machine: the promises under any reports, votes, corrections, draws, delays and changes, and then what
+ * only rules 13 do, room, members and snapshots. test_polls.c has the situations of rules 14. */
+#include "track_rig.h"
 
 /* Any reports, answers, corrections and delays. */
 
@@ -163,24 +21,44 @@ static void rig_report_at_random(struct rig *rig, struct prng *prng, uint64_t er
             for (uint32_t h = 0; h < count; h++) item.tell.loglik[h] = prng_between(prng, -7 * QUANTA_PER_NAT, 0);
             item.tell.loglik[(rig_truth_of(rig, number) + is_wrong) % count] +=
                 prng_between(prng, 4 * QUANTA_PER_NAT, 20 * QUANTA_PER_NAT);
-            if (!prng_chance(prng, 1, absence)) rig_add(rig, m, item);
+            if (!prng_chance(prng, 1, absence)) rig_add(rig, item);
         }
         (void)rig_send(rig, m, prng_below(prng, 1000000));
     }
 }
 
-static void rig_answer_at_random(struct rig *rig, struct prng *prng, uint64_t slips) {
-    const uint32_t member = prng_chance(prng, 1, 16) ? (uint32_t)prng_below(prng, rig->members) : 0;
-    const bool is_correction = prng_chance(prng, 1, 3);
+static void rig_vote_at_random(struct rig *rig, struct prng *prng, uint32_t member, uint64_t slips) {
+    const bool is_correction = prng_chance(prng, 1, 3),
+               has_outages = machine_roster(machine_of(&rig->stage))->rules >= RULES_STAKES;
     for (uint32_t number = rig->next - (uint32_t)prng_below(prng, num_min_u64(rig->next, 300) + 1);
          number <= rig->next; number++) {
-        const bool slipped = prng_chance(prng, slips, 64);
-        const int32_t value =
-            (int32_t)(slipped ? prng_between(prng, is_correction ? TRUTH_UNKNOWN : TRUTH_PASSED_OVER, 3)
-                              : rig_truth_of(rig, number));
-        if (prng_chance(prng, 31, 32)) rig_add(rig, member, rig_truth(rig, number, value, is_correction));
+        int32_t value = has_outages && number % 29 == 0 ? TRUTH_OUTAGE : (int32_t)rig_truth_of(rig, number);
+        if (prng_chance(prng, slips, 64)) value = (int32_t)prng_between(prng, TRUTH_OUTAGE + !has_outages, 3);
+        if (prng_chance(prng, 31, 32))
+            rig_add(rig, rig_truth(rig, number, value, is_correction && !truth_is_draw(value)));
     }
     (void)rig_send(rig, member, 0);
+}
+
+/* Where several vote, the liars say anything. */
+static void rig_answer_at_random(struct rig *rig, struct prng *prng, uint64_t slips) {
+    const struct track_roles roles = *machine_track_roles(machine_of(&rig->stage), slice_of_text("t"));
+    for (uint32_t m = 0; m < rig->members; m++)
+        if (prng_chance(prng, member_set_has(&roles.checkers, m) ? 14 : 1, 16))
+            rig_vote_at_random(rig, prng, m, roles.needed > 1 && member_set_has(&rig->liars, m) ? 48 : slips);
+}
+
+static void rig_change_roles_at_random(struct rig *rig, struct prng *prng) {
+    struct track_terms *terms = &rig->proposal.topic.terms.track;
+    const uint32_t all = (1u << rig->members) - 1;
+    terms->checkers = prng_chance(prng, 1, 2) ? (struct name_list){0}
+                                              : rig_names(rig, (uint32_t)(prng_next(prng) | prng_next(prng)) & all);
+    terms->answers_needed = (uint32_t)prng_below(prng, num_min_u64(terms->checkers.count, 3) + 1);
+    terms->stations = prng_chance(prng, 3, 4) ? (struct name_list){0} : rig_names(rig, all >> prng_below(prng, 3));
+    terms->restarts += prng_chance(prng, 1, 8);
+    if (prng_chance(prng, 1, 2)) terms->waiting_max = 0;
+    if (prng_chance(prng, 1, 4)) rig_name_checker(rig, (uint32_t)prng_below(prng, rig->members));
+    if (track_lone_checker(terms).bytes == 0) terms->check_one_in = 1;
 }
 
 static void rig_change_at_random(struct rig *rig, struct prng *prng) {
@@ -190,43 +68,66 @@ static void rig_change_at_random(struct rig *rig, struct prng *prng) {
     terms->track.check_one_in = (uint32_t)prng_between(prng, 1, 2);
     terms->jury.deadline_us = RIG_HOUR_US;
     if (prng_chance(prng, 1, 4)) terms->terms.one_in = (uint32_t)prng_between(prng, 2, 40);
+    if (machine_roster(machine_of(&rig->stage))->rules >= RULES_STAKES) rig_change_roles_at_random(rig, prng);
     rig_agree(rig, rig->proposal);
 }
 
-static void no_verdict_goes_against_the_record_or_beyond_the_honest_evidence(void **state) {
+/* Members come and go at the last place, so the places also double. */
+static void rig_change_members_at_random(struct rig *rig, struct prng *prng) {
+    if (rig->members > MEMBERS_MIN && prng_chance(prng, 1, 2))
+        rig_reconfigure(rig, (struct reconfigure){.change = CHANGE_REMOVE, .member = rig->members - 1});
+    else
+        rig_admit(rig, rig->members);
+    member_set_clear(&rig->liars);
+    while (member_set_count(&rig->liars) < quorum_minority(rig->members))
+        (void)member_set_add(&rig->liars, (uint32_t)prng_below(prng, rig->members));
+}
+
+static void rig_play_at_random(struct rig *rig, struct prng *prng, bool moves_on) {
+    uint64_t errors = 0, slips = 0;
+    while (member_set_count(&rig->liars) < quorum_minority(rig->members))
+        (void)member_set_add(&rig->liars, (uint32_t)prng_below(prng, rig->members));
+    for (uint32_t step = 0; step < 60; step++) {
+        if (step == 25 && moves_on)
+            rig_reconfigure(rig, (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_STAKES});
+        if (step % 30 == 0 || prng_chance(prng, 1, 30)) rig_change_at_random(rig, prng);
+        if (rig->members >= MEMBERS_MIN && prng_chance(prng, 1, 20)) rig_change_members_at_random(rig, prng);
+        if (prng_chance(prng, 1, 4)) errors = prng_chance(prng, 1, 5) ? 32 : prng_below(prng, 3);
+        if (prng_chance(prng, 1, 4)) slips = prng_chance(prng, 1, 5) ? 16 : 0;
+        rig_report_at_random(rig, prng, errors);
+        (void)rig_send(rig, 0, prng_below(prng, (prng_chance(prng, 1, 12) ? 24 : 1) * RIG_HOUR_US));
+        if (prng_chance(prng, 3, 4)) rig_answer_at_random(rig, prng, slips);
+    }
+}
+
+/* A third of the runs begin under rules 13, and half of those move on. */
+static void no_verdict_breaks_a_promise_and_no_minority_makes_an_answer(void **state) {
     static const uint32_t sizes[] = {1, 3, 4, 7, 10}, hypotheses[] = {2, 2, 3, TRACK_HYPOTHESES_MAX};
     struct prng prng = seeded_prng();
     struct track_oracle_tally all = {.records = 0};
     (void)state;
     for (uint32_t run = 0; run < 20; run++) {
-        struct rig rig = rig_new(sizes[run % 5], hypotheses[run % 4]);
-        uint64_t errors = 0, slips = 0;
-        while (member_set_count(&rig.liars) < quorum_minority(rig.members))
-            (void)member_set_add(&rig.liars, (uint32_t)prng_below(&prng, rig.members));
-        for (uint32_t step = 0; step < 60; step++) {
-            if (step % 30 == 0 || prng_chance(&prng, 1, 30)) rig_change_at_random(&rig, &prng);
-            if (prng_chance(&prng, 1, 4)) errors = prng_chance(&prng, 1, 5) ? 32 : prng_below(&prng, 3);
-            if (prng_chance(&prng, 1, 4)) slips = prng_chance(&prng, 1, 5) ? 16 : 0;
-            rig_report_at_random(&rig, &prng, errors);
-            (void)rig_send(&rig, 0, prng_below(&prng, (prng_chance(&prng, 1, 12) ? 24 : 1) * RIG_HOUR_US));
-            if (prng_chance(&prng, 3, 4)) rig_answer_at_random(&rig, &prng, slips);
-        }
+        struct rig rig = rig_new(run % 3 == 0 ? RULES_TRACKS : RULES_NEWEST, sizes[run % 5], hypotheses[run % 4]);
+        rig_play_at_random(&rig, &prng, run % 6 == 0);
         const struct track_oracle_tally tally = track_oracle_tally(rig.oracle);
         for (size_t reason = 0; reason < TRACK_REASONS; reason++) all.sealed[reason] += tally.sealed[reason];
         all.corrections += tally.corrections;
         all.late_answers += tally.late_answers;
         all.passed_over += tally.passed_over;
+        all.outages += tally.outages;
+        all.undone += tally.undone;
         stage_check_snapshot(&rig.stage, RIG_WEEK_US);
         rig_end(&rig);
     }
     for (size_t reason = 0; reason < TRACK_REASONS; reason++) assert_true(all.sealed[reason] > 0);
     assert_true(all.sealed[REASON_NONE] > 1000 && all.corrections > 0 && all.late_answers > 0 && all.passed_over > 0);
+    assert_true(all.outages > 0 && all.undone > 0);
 }
 
-/* Single situations. */
+/* Single situations, under rules 13. */
 
 static void a_hypothesis_takes_fifty_confirmed_calls_of_its_own(void **state) {
-    struct rig rig = rig_new(4, 2);
+    struct rig rig = rig_new(RULES_TRACKS, 4, 2);
     (void)state;
     rig_earn(&rig, 49, 0);
     assert_false(rig_decide(&rig, 0));
@@ -237,15 +138,15 @@ static void a_hypothesis_takes_fifty_confirmed_calls_of_its_own(void **state) {
 }
 
 static void a_bad_answer_is_refused_by_name_and_changes_nothing(void **state) {
-    struct rig rig = rig_new(4, 2);
+    struct rig rig = rig_new(RULES_TRACKS, 4, 2);
     (void)state;
     rig_earn(&rig, 1, 0);
     const uint32_t due = rig_call(&rig, 1, 0), inquorate = 10, open = 11;
     for (uint32_t m = 0; m < 2; m++) {
-        rig_add(&rig, m, rig_report(&rig, inquorate));
+        rig_add(&rig, rig_report(&rig, inquorate));
         assert_int_equal(rig_send(&rig, m, 0), STATUS_OK);
     }
-    rig_add(&rig, 0, rig_report(&rig, open));
+    rig_add(&rig, rig_report(&rig, open));
     assert_int_equal(rig_send(&rig, 0, 25 * RIG_HOUR_US), STATUS_OK);
     const struct {
         uint32_t member, number;
@@ -264,8 +165,8 @@ static void a_bad_answer_is_refused_by_name_and_changes_nothing(void **state) {
     memcpy(&before, rig_track(&rig), sizeof before);
     for (size_t i = 0; i < sizeof answers / sizeof *answers; i++) {
         const struct item item = rig_truth(&rig, answers[i].number, answers[i].value, false);
-        assert_int_equal(tracks_check(machine_of(&rig.stage), answers[i].member, &item.truth), answers[i].why);
-        rig_add(&rig, answers[i].member, item);
+        assert_int_equal(polls_check(machine_of(&rig.stage), answers[i].member, &item.truth), answers[i].why);
+        rig_add(&rig, item);
         assert_int_equal(rig_send(&rig, answers[i].member, 0), answers[i].why);
         assert_memory_equal(&before, rig_track(&rig), sizeof before);
     }
@@ -273,7 +174,7 @@ static void a_bad_answer_is_refused_by_name_and_changes_nothing(void **state) {
 }
 
 static void a_report_needs_every_hypothesis_and_the_rules_for_it(void **state) {
-    struct rig rig = rig_new(4, 2);
+    struct rig rig = rig_new(RULES_TRACKS, 4, 2);
     struct stage older = rig_stage(RULES_TRACKS - 1, 4, STATE_BYTES_MIN);
     struct item item = rig_report(&rig, 0);
     (void)state;
@@ -289,7 +190,7 @@ static void a_report_needs_every_hypothesis_and_the_rules_for_it(void **state) {
 }
 
 static void a_slip_that_names_an_unseen_hypothesis_is_undone_by_its_correction(void **state) {
-    struct rig rig = rig_new(4, 3);
+    struct rig rig = rig_new(RULES_TRACKS, 4, 3);
     (void)state;
     rig_earn(&rig, 100, 0);
     const uint32_t slip = rig_call(&rig, 1, 0);
@@ -305,7 +206,7 @@ static void a_slip_that_names_an_unseen_hypothesis_is_undone_by_its_correction(v
 }
 
 static void corrections_give_back_no_credit_that_was_never_lost(void **state) {
-    struct rig rig = rig_new(4, 2);
+    struct rig rig = rig_new(RULES_TRACKS, 4, 2);
     (void)state;
     const uint32_t first = rig_call(&rig, 20, 0);
     assert_int_equal(rig_answer(&rig, first, 20, 1, false), STATUS_OK);
@@ -315,7 +216,7 @@ static void corrections_give_back_no_credit_that_was_never_lost(void **state) {
 }
 
 static void an_overdue_verdict_counts_as_wrong_until_its_answer_comes(void **state) {
-    struct rig rig = rig_new(4, 2);
+    struct rig rig = rig_new(RULES_TRACKS, 4, 2);
     (void)state;
     rig_earn(&rig, 100, 0);
     rig_earn(&rig, 19, 1);
@@ -340,7 +241,7 @@ static void an_overdue_verdict_counts_as_wrong_until_its_answer_comes(void **sta
 }
 
 static void another_bound_or_checker_begins_a_new_record_and_other_terms_do_not(void **state) {
-    struct rig rig = rig_new(4, 2);
+    struct rig rig = rig_new(RULES_TRACKS, 4, 2);
     struct topic_terms *terms = &rig.proposal.topic.terms;
     (void)state;
     for (uint32_t change = 0; change < 3; change++) {
@@ -348,17 +249,17 @@ static void another_bound_or_checker_begins_a_new_record_and_other_terms_do_not(
         const uint32_t waiting = rig_call(&rig, 1, 0);
         terms->track.waiting_max += change == 0;
         terms->terms.one_in += change == 1;
-        if (change == 2) terms->track.checker = slice_of_text(rig.stage.world->genesis.member_names[1]);
+        if (change == 2) rig_name_checker(&rig, 1);
         rig_agree(&rig, rig.proposal);
         assert_int_equal(rig_track(&rig)->record.since_height == machine_height(machine_of(&rig.stage)), change > 0);
         assert_int_equal(rig_decide(&rig, 0), change == 0);
-        assert_int_equal(rig_answer(&rig, waiting, 1, 0, false), change == 0 ? STATUS_OK : STATUS_NOT_DUE);
+        assert_int_equal(rig_vote(&rig, 0, waiting, 1, 0, false), change == 0 ? STATUS_OK : STATUS_NOT_DUE);
     }
     rig_end(&rig);
 }
 
 static void a_newcomer_learns_nothing_from_the_reports_of_its_place_before_it(void **state) {
-    struct rig rig = rig_new(5, 2);
+    struct rig rig = rig_new(RULES_TRACKS, 5, 2);
     struct item change = {.kind = ITEM_RECONFIGURE, .reconfigure = {.change = CHANGE_REMOVE, .member = 4}};
     const struct machine *machine = machine_of(&rig.stage);
     (void)state;
@@ -387,7 +288,7 @@ static void a_newcomer_learns_nothing_from_the_reports_of_its_place_before_it(vo
 
 /* Each page of questions has one verdict, which must not keep the page. */
 static void a_checker_who_vanishes_stops_the_verdicts_and_fills_no_memory(void **state) {
-    struct rig rig = rig_new(4, TRACK_HYPOTHESES_MAX);
+    struct rig rig = rig_new(RULES_TRACKS, 4, TRACK_HYPOTHESES_MAX);
     const struct waiting *waiting = &machine_of(&rig.stage)->subjects.waiting;
     (void)state;
     rig_dismiss_oracle(&rig);
@@ -407,7 +308,7 @@ static void a_checker_who_vanishes_stops_the_verdicts_and_fills_no_memory(void *
 
 /* Every question gets a verdict, until those that became overdue early have used up the bound. */
 static void when_the_pages_run_out_the_oldest_questions_leave_early_and_verdicts_stay_counted(void **state) {
-    struct rig rig = rig_new(16, TRACK_HYPOTHESES_MAX);
+    struct rig rig = rig_new(RULES_TRACKS, 16, TRACK_HYPOTHESES_MAX);
     const struct waiting *waiting = &machine_of(&rig.stage)->subjects.waiting;
     (void)state;
     rig_dismiss_oracle(&rig);
@@ -441,20 +342,19 @@ static void packing_loses_no_step_and_zeros_add_silent_places(void **state) {
     }
 }
 
-static void a_damaged_snapshot_is_refused_or_harmless(void **state) {
-    struct rig rig = rig_new(4, 2);
+static void rig_damage_snapshot(uint32_t rules) {
+    struct rig rig = rig_new(rules, 4, 2);
     struct prng prng = seeded_prng();
     uint32_t refused = 0;
-    (void)state;
     rig_earn(&rig, 52, 0);
     const uint32_t first = rig_call(&rig, 4, 0);
     assert_int_equal(rig_answer(&rig, first, 1, 1, false), STATUS_OK);
     const struct slice saved = world_save(rig.stage.world);
     uint8_t *bytes = (uint8_t *)(uintptr_t)saved.data;
-    const size_t page = saved.bytes - SNAPSHOT_CHUNK_BYTES, entries = 56 * (size_t)34;
+    const size_t page = saved.bytes - SNAPSHOT_CHUNK_BYTES, entries = 56 * (size_t)(rules < RULES_STAKES ? 34 : 41);
     size_t end = page;
     while (bytes[end - 1] == 0) end--;
-    for (uint32_t number = 0; number < first + 4; number++) rig_add(&rig, 0, rig_truth(&rig, number, 1, true));
+    for (uint32_t number = 0; number < first + 4; number++) rig_add(&rig, rig_truth(&rig, number, 1, true));
     book_seal(rig.stage.book, 0, rig.stage.now_us + 2 * RIG_WEEK_US, 0, NULL);
     for (uint32_t round = 0; round < 600; round++) {
         const size_t at = round % 2 == 0 ? page + prng_below(&prng, entries) : end - 1 - prng_below(&prng, 3800);
@@ -472,9 +372,15 @@ static void a_damaged_snapshot_is_refused_or_harmless(void **state) {
     rig_end(&rig);
 }
 
+static void a_damaged_snapshot_is_refused_or_harmless(void **state) {
+    (void)state;
+    rig_damage_snapshot(RULES_TRACKS);
+    rig_damage_snapshot(RULES_STAKES);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(no_verdict_goes_against_the_record_or_beyond_the_honest_evidence),
+        cmocka_unit_test(no_verdict_breaks_a_promise_and_no_minority_makes_an_answer),
         cmocka_unit_test(a_hypothesis_takes_fifty_confirmed_calls_of_its_own),
         cmocka_unit_test(a_bad_answer_is_refused_by_name_and_changes_nothing),
         cmocka_unit_test(a_report_needs_every_hypothesis_and_the_rules_for_it),

@@ -9,6 +9,7 @@
 
 #include "base/region.h"
 #include "cluster.h"
+#include "codec/cbor.h"
 #include "ledger/restorer.h"
 #include "machine/questions/track_reads.h"
 #include "machine/topic_reads.h"
@@ -366,7 +367,11 @@ static void renew_test_track(struct test_cluster *cluster, struct question_id re
     topic_terms_default(MODE_TRACKED, terms);
     terms->hypotheses_count = 3;
     for (uint32_t h = 0; h < 3; h++) terms->hypotheses[h] = slice_of(&"abc"[h], 1);
-    terms->track.checker = slice_of_text(machine_roster(machine)->names[1]);
+    uint8_t name[MEMBER_NAME_BYTES_MAX + 2];
+    struct writer checker = writer_of(name, sizeof name);
+    cbor_put_text(&checker, slice_of_text(machine_roster(machine)->names[1]));
+    terms->track.checkers = (struct name_list){1, writer_slice(&checker)};
+    terms->track.answers_needed = 1;
     renew_test_submit_everywhere(cluster, &proposal);
     for (uint32_t i = 0; i < 2; i++) {
         struct item report = {.kind = ITEM_TELL,

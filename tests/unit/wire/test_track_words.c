@@ -49,10 +49,10 @@ static void test_the_longest_words_fit(void **state) {
     static const uint8_t name[HYPOTHESIS_BYTES_MAX + MEMBER_NAME_BYTES_MAX];
     const uint64_t most = UINT64_C(1) << 53;
     struct slice names[TRACK_HYPOTHESES_MAX];
-    struct track_record record = {1, UINT64_MAX, most, TRACK_HYPOTHESES_MAX, {{0}}};
+    struct track_record record = {1, UINT64_MAX, most, .hypotheses_count = TRACK_HYPOTHESES_MAX};
     for (size_t h = 0; h < TRACK_HYPOTHESES_MAX; h++) {
         names[h] = slice_of(name, HYPOTHESIS_BYTES_MAX);
-        record.of[h] = (struct track_counts){most, most, most, most, most, most, 0};
+        record.of[h] = (struct track_counts){most, most, most, most, most, most, .credit = 0};
     }
     (void)track_words_said(
         &(struct track_words){&record, names, UINT32_MAX, slice_of(name, MEMBER_NAME_BYTES_MAX), UINT32_MAX},

@@ -106,7 +106,8 @@ static size_t answering_end_of_piece(const struct answering *answering, size_t f
 /* Sending. */
 
 static void answering_put_piece(struct text *body, const struct answering *answering, size_t from, size_t to) {
-    text_format(body, "{\"correct\":%s,\"answers\":[", answering->is_correction ? "true" : "false");
+    text_format(body, "{\"correct\":%s,%s\"answers\":[", answering->is_correction ? "true" : "false",
+                answering->is_dry_run ? "\"dry_run\":true," : "");
     for (const struct answering_row *row = answering->rows + from; row < answering->rows + to; row++) {
         text_put_text(body, row > answering->rows + from ? ",{\"subject\":" : "{\"subject\":");
         text_put_string(body, answering_subject(answering, row));
@@ -133,7 +134,7 @@ static void answering_count(struct answering *answering, size_t from, size_t to,
             (void)json_object_set_new(row, "line", json_integer((json_int_t)answering->rows[from + index].line));
         MUST(json_array_append(json_object_get(outcome, "refused"), row));
     }
-    if (!evidence_ack_reached(reply_text(reply, "ack", "local"), answering->ack))
+    if (!answering->is_dry_run && !evidence_ack_reached(reply_text(reply, "ack", "local"), answering->ack))
         MUST(json_object_set_new(outcome, "reached", json_false()));
 }
 
@@ -146,22 +147,25 @@ static enum status answering_send_piece(struct answering *answering, size_t from
     struct reply reply;
     answering_put_piece(&body, answering, from, to);
     (void)snprintf(path, sizeof path, "topics/%s/answers?ack=%s", answering->topic,
-                   is_reached ? answering->ack : "local");
+                   is_reached && !answering->is_dry_run ? answering->ack : "local");
     enum status status = deliver_post(&delivery, path, slice_of(body.data, body.bytes), &reply);
     text_free(&body);
     TRY(status);
     if (deliver_is_taken(&reply))
         answering_count(answering, from, to, reply.json);
     else
-        status = importer_fail_as(answering->importer, &reply, "%s%s", reply_detail(&reply),
-                                  from > 0 ? "; part of the file was sent, and it is safe to send it again" : "");
+        status = importer_fail_as(
+            answering->importer, &reply, "%s%s", reply_detail(&reply),
+            from > 0 && !answering->is_dry_run ? "; part of the file was sent, and it is safe to send it again" : "");
     reply_free(&reply);
     return status;
 }
 
 enum status answering_send(struct answering *answering) {
+    json_decref(answering->outcome);
     answering->outcome = json_pack("{s:[], s:s, s:b}", "refused", "ack", answering->ack, "reached", true);
-    if (answering->count > ANSWERING_ROWS) TRY(answering_sort(answering));
+    if (answering->count > ANSWERING_ROWS && !answering->is_sorted) TRY(answering_sort(answering));
+    answering->is_sorted = true;
     for (size_t from = 0, to; from < answering->count; from = to) {
         to = answering_end_of_piece(answering, from);
         TRY(answering_send_piece(answering, from, to));

@@ -12,17 +12,19 @@ struct answering {
     struct importer *importer; /* with a client */
     const char *topic, *ack;
     bool is_correction;
+    bool is_dry_run; /* the member only says what would become of them */
     /* Is set. The totals have the names of the API's, and each refused row has a "line" in place of its "index". */
     json_t *outcome;
     /* Private. */
     struct answering_row *rows;
     size_t count, capacity;
+    bool is_sorted;
     struct text texts;
 };
 
 /* A `truth` with NULL data will never be known. The texts are copied. */
 void answering_add(struct answering *answering, uint64_t line, struct slice subject, struct slice truth);
-/* Refused rows are no failure. After a failure, `outcome` has what was sent before. */
+/* It can be called again, as after a dry run. Refused rows are no failure. After a failure, `outcome` has what was sent before. */
 enum status answering_send(struct answering *answering) MUST_USE;
 void answering_free(struct answering *answering);
 

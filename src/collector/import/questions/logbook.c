@@ -150,7 +150,9 @@ static enum status logbook_take_report(void *context, const struct track_row *ro
 static enum status logbook_take_answer(void *context, const struct track_row *row, struct blame *ret_blame) {
     struct logbook_work *work = context;
     const struct dictionary_entry *entry = dictionary_find(&work->subjects, row->subject);
-    const int8_t truth = (int8_t)(row->truth == TRUTH_UNKNOWN ? CREDIMUS_BACKTEST_UNKNOWN : row->truth);
+    const int8_t truth = (int8_t)(row->truth == TRUTH_UNKNOWN  ? CREDIMUS_BACKTEST_UNKNOWN
+                                  : row->truth == TRUTH_OUTAGE ? CREDIMUS_BACKTEST_OUTAGE
+                                                               : row->truth);
     TRY(logbook_check_naming(work, row, ret_blame));
     if (row->truth == TRACK_ROW_STRANGER)
         return blame_line(

@@ -42,7 +42,10 @@ static enum status track_file_take_report(void *context, const struct prediction
 /* Our own tables put an apostrophe before a subject that a spreadsheet would run (publish/case_table.h). */
 static struct slice track_file_unmarked(struct slice subject) {
     struct slice rest = subject;
-    return scan_prefix(&rest, "'") && scan_begins(rest, "=+-@'") ? rest : subject;
+    if (!scan_prefix(&rest, "'")) return subject;
+    struct slice formula = rest;
+    while (scan_prefix(&formula, " ")) continue;
+    return scan_begins(formula, "=+-@'") ? rest : subject;
 }
 
 static enum status track_file_take_answer(void *context, const struct prediction *prediction, struct upload *upload,
@@ -53,7 +56,9 @@ static enum status track_file_take_answer(void *context, const struct prediction
     (void)upload;
     if (prediction->truth == PLAIN_NO_VOTE) {
         if (row.written.bytes == 0 || scan_is(row.written, "skip pending na n/a nan null -")) return STATUS_OK;
-        row.truth = scan_is(row.written, "?") ? TRUTH_UNKNOWN : TRACK_ROW_STRANGER;
+        row.truth = scan_is(row.written, "?")                 ? TRUTH_UNKNOWN
+                    : scan_is(row.written, TRUTH_OUTAGE_WORD) ? TRUTH_OUTAGE
+                                                              : TRACK_ROW_STRANGER;
     }
     return track_file_hand_over(context, prediction, row, ret_blame);
 }

@@ -7,7 +7,7 @@
 #include "import/weigh/account.h"
 #include "wire/questions/track_record.h"
 
-/* As a row's truth, besides the index of a hypothesis and TRUTH_UNKNOWN: a word that is neither. */
+/* As a row's truth, besides the index of a hypothesis, TRUTH_UNKNOWN and TRUTH_OUTAGE: a word that is none of those. */
 enum { TRACK_ROW_STRANGER = -100 };
 
 /* What it points to lasts as long as the call that it is passed to. */

@@ -3,8 +3,6 @@
 #include "base/check.h"
 #include "base/num.h"
 
-/* An answer moves a reputation by its gain in nats, over this. Sizes from 128 to 2048 work alike. */
-enum { TRACK_LEARNING_DIVISOR = 512 };
 /* Of a probability. */
 enum { TRACK_SHARE_BITS = 16, TRACK_SHARE_ONE = 1 << TRACK_SHARE_BITS };
 
@@ -34,7 +32,7 @@ void track_steps_of(const int64_t *logliks, uint32_t hypotheses_count, uint8_t *
 void track_begin(struct track *track, uint32_t hypotheses_count, uint32_t one_in, uint64_t height, uint64_t now_us) {
     CHECK(hypotheses_count >= HYPOTHESES_MIN && hypotheses_count <= TRACK_HYPOTHESES_MAX && one_in > 0);
     memset(track, 0, offsetof(struct track, points));
-    track->record = (struct track_record){height, now_us, .hypotheses_count = hypotheses_count};
+    track->record = (struct track_record){height, now_us, .hypotheses_count = hypotheses_count, .has_stakes = true};
     track->one_in = one_in;
     track->stride = 1;
     for (uint32_t h = 0; h < hypotheses_count; h++) track->thresholds[h] = 2 * TRACK_NAT;
@@ -100,94 +98,29 @@ enum track_reason track_judge(const struct track *track, const struct track_evid
     return reason;
 }
 
-/* Counts. */
-
-/* `step` is 1, or minus 1 as it wraps. */
-static void track_count(struct track_record *record, const struct track_question *question, uint64_t step) {
-    const uint32_t answer = question->answer;
-    if (answer < TRACK_NONE) record->of[answer].answered += step;
-    if (!question->is_verdict || answer == TRACK_PASSED_OVER) return;
-    struct track_counts *called = &record->of[question->call];
-    if (answer == TRACK_NONE) {
-        record->waiting += step;
-        called->overdue += question->is_overdue ? step : 0;
-    } else if (answer == TRACK_UNKNOWN) {
-        called->forfeited += step;
-    } else if (answer == question->call) {
-        called->right += step;
-    } else {
-        called->mistaken += step;
-        record->of[answer].wrong += step;
-    }
-}
-
-void track_tally(struct track_record *record, const struct track_question *question) {
-    track_count(record, question, 1);
-}
-
-static void track_recount(struct track *track, struct track_question *question, uint32_t answer) {
-    track_count(&track->record, question, UINT64_MAX);
-    track->due -= question->answer == TRACK_NONE;
-    question->answer = (uint8_t)answer;
-    track_count(&track->record, question, 1);
-}
-
-static void track_score(struct track *track, const struct track_question *question, int32_t points) {
-    if (question->call == TRACK_NONE || question->is_overdue) return;
-    uint32_t *credit = &track->record.of[question->call].credit;
-    const int32_t sum = (int32_t)*credit + points;
-    *credit = sum < 0 ? 0 : (uint32_t)num_min_u64((uint32_t)sum, TRACK_CREDIT_MAX);
-    if (*credit == 0) track->without_credit[question->call] = track->newest;
-}
-
-void track_await(struct track *track, const struct track_question *question) {
-    CHECK(question->answer == TRACK_NONE);
-    track->newest = question->number;
-    track->due++;
-    track_count(&track->record, question, 1);
-}
-
-void track_pass_over(struct track *track, struct track_question *question) {
-    CHECK(question->answer == TRACK_NONE);
-    track_recount(track, question, TRACK_PASSED_OVER);
-}
-
-bool track_expire(struct track *track, struct track_question *question) {
-    CHECK(question->answer == TRACK_NONE);
-    track_score(track, question, -TRACK_CREDIT_LOSS);
-    track->missed += !question->is_overdue;
-    track->due -= !question->is_verdict;
-    track_count(&track->record, question, UINT64_MAX);
-    question->is_overdue = true;
-    track_count(&track->record, question, 1);
-    return question->is_verdict;
-}
-
-/* A credit of 0 may have swallowed the slip's loss. So the loss is given back only if the question was sealed after the last such time. */
-void track_correct(struct track *track, struct track_question *question, uint32_t answer) {
-    CHECK(question->answer != TRACK_NONE && question->answer != TRACK_PASSED_OVER);
-    const bool was_confirmed = question->answer == question->call, is_confirmed = answer == question->call;
-    track_recount(track, question, answer);
-    if (was_confirmed && !is_confirmed) track_score(track, question, -1 - TRACK_CREDIT_LOSS);
-    if (was_confirmed || !is_confirmed) return;
-    track_score(track, question, question->number > track->without_credit[answer] ? 1 + TRACK_CREDIT_LOSS : 1);
-}
-
 /* Learning. */
 
-/* It follows the call that would be made now. If it followed the verdicts, one large batch of answers would drive it to 0. A common
+/* A threshold aims at three quarters of the errors that its truth is allowed. */
+#define TRACK_THRESHOLD_STEP (TRACK_NAT / 4)
+#define TRACK_THRESHOLD_FALL (TRACK_THRESHOLD_STEP * 3 / 4)
+/* The errors under one truth are to be at most one in so many of all other questions. */
+enum { TRACK_OTHERS_PER_ERROR = 20 };
+
+/*     allowed   = min(1 / one_in, (others + 1) / (OTHERS_PER_ERROR * own)), by the answers with other truths and with this one
+ *     threshold = max(0, threshold + STEP * [the call would be wrong] - FALL * allowed)
+ *
+ * It follows the call that would be made now. If it followed the verdicts, one large batch of answers would drive it to 0. A common
  * truth is allowed fewer errors than the bound, or they would drown the verdicts for the rare ones. */
 static void track_move_threshold(struct track *track, const struct track_evidence *evidence, uint32_t truth) {
-    const int64_t fall_max = TRACK_NAT * 3 / 16;
     const uint32_t favourite = track_favourite(track, evidence);
-    const uint128 own = (uint128)20 * track->record.of[truth].answered;
+    const uint128 own = (uint128)TRACK_OTHERS_PER_ERROR * track->record.of[truth].answered;
     uint128 others = 1;
     for (uint32_t h = 0; h < track->record.hypotheses_count; h++)
         others += h != truth ? track->record.of[h].answered : 0;
     int64_t *threshold = &track->thresholds[truth];
-    if (favourite != truth && track_clears(track, evidence, favourite)) *threshold += TRACK_NAT / 4;
-    *threshold -= others * track->one_in < own ? (int64_t)(others * (uint64_t)fall_max / own)
-                                               : (int64_t)((uint32_t)fall_max / track->one_in);
+    if (favourite != truth && track_clears(track, evidence, favourite)) *threshold += TRACK_THRESHOLD_STEP;
+    *threshold -= others * track->one_in < own ? (int64_t)(others * (uint64_t)TRACK_THRESHOLD_FALL / own)
+                                               : (int64_t)((uint32_t)TRACK_THRESHOLD_FALL / track->one_in);
     if (*threshold < 0) *threshold = 0;
 }
 
@@ -222,10 +155,12 @@ static void track_doubt(const struct track *track, const struct track_evidence *
         ret_shares[h] = (uint32_t)(((uint64_t)ret_shares[h] << TRACK_SHARE_BITS) / total);
 }
 
-/* One step of logistic regression. */
+/* One step of logistic regression, with each report in nats:
+ *
+ *     reputation += (report[truth] - sum over h of probability[h] * report[h]) / divisor, within 0 and 1 */
 TRACK_UNROLLED void track_move_reputations(struct track *track, const struct track_evidence *evidence, uint32_t truth,
-                                           uint32_t count) {
-    const int32_t divisor = TRACK_STEPS_PER_NAT * TRACK_LEARNING_DIVISOR / (TRACK_REPUTATION_ONE / TRACK_SHARE_ONE);
+                                           int32_t nats_divisor, uint32_t count) {
+    const int32_t divisor = TRACK_STEPS_PER_NAT * nats_divisor / (TRACK_REPUTATION_ONE / TRACK_SHARE_ONE);
     const uint8_t *steps = evidence->steps;
     uint32_t shares[TRACK_HYPOTHESES_MAX];
     track_doubt(track, evidence, truth, shares);
@@ -261,17 +196,12 @@ static void track_note_point(struct track *track, uint64_t now_us) {
     for (size_t i = 0; i < track->points_count; i++) track->points[i] = track->points[2 * i + 1];
 }
 
-void track_answer(struct track *track, const struct track_evidence *evidence, struct track_question *question,
-                  uint32_t answer, uint64_t now_us) {
-    CHECK(question->answer == TRACK_NONE && (answer < track->record.hypotheses_count || answer == TRACK_UNKNOWN));
-    track->missed = 0;
-    track_score(track, question, answer == question->call ? 1 : -TRACK_CREDIT_LOSS);
-    track_recount(track, question, answer);
-    if (answer == TRACK_UNKNOWN) return;
-    track_move_threshold(track, evidence, answer);
-    if (track->record.hypotheses_count == 2)
-        track_move_reputations(track, evidence, answer, 2);
+void track_learn(struct track *track, const struct track_evidence *evidence, uint32_t truth, int32_t divisor,
+                 uint64_t now_us) {
+    track_move_threshold(track, evidence, truth);
+    if (track->record.hypotheses_count == 2 && divisor == TRACK_LEARNING_DIVISOR)
+        track_move_reputations(track, evidence, truth, TRACK_LEARNING_DIVISOR, 2);
     else
-        track_move_reputations(track, evidence, answer, track->record.hypotheses_count);
+        track_move_reputations(track, evidence, truth, divisor, track->record.hypotheses_count);
     track_note_point(track, now_us);
 }

@@ -1,9 +1,9 @@
 /* A track in a snapshot (docs/clients/formats.md). The history's stride and its points' counts of answers follow from `answers`. */
 #include "belief/questions/track.h"
 
-OUTLET_COVERS(struct track_counts, 56);
+OUTLET_COVERS(struct track_counts, 88);
 OUTLET_COVERS(struct track_point, 16 + 24 * TRACK_HYPOTHESES_MAX + MEMBERS_MAX);
-OUTLET_COVERS(struct track, 88 + (16 + sizeof(struct track_counts)) * TRACK_HYPOTHESES_MAX + 4 * MEMBERS_MAX +
+OUTLET_COVERS(struct track, 128 + (24 + sizeof(struct track_counts)) * TRACK_HYPOTHESES_MAX + 4 * MEMBERS_MAX +
                                 TRACK_POINTS_MAX * sizeof(struct track_point));
 
 /* A threshold rises only while a lead exceeds it. */
@@ -18,10 +18,14 @@ void track_save(const struct track *track, uint32_t places, struct outlet *outle
     for (const struct track_counts *of = record->of; of < record->of + count; of++) {
         const uint64_t counts[] = {of->answered, of->wrong, of->right, of->mistaken, of->overdue, of->forfeited};
         outlet_put_u64s(outlet, counts, sizeof counts / sizeof *counts);
-        outlet_put_u32(outlet, of->credit);
+        const uint64_t stakes[] = {(uint64_t)of->credit, of->awaited, of->excused, of->confirmed, of->staked};
+        if (record->has_stakes)
+            outlet_put_u64s(outlet, stakes, sizeof stakes / sizeof *stakes);
+        else
+            outlet_put_u32(outlet, (uint32_t)of->credit);
     }
     outlet_put_i64s(outlet, track->thresholds, count);
-    outlet_put_u64s(outlet, track->without_credit, count);
+    outlet_put_u64s(outlet, record->has_stakes ? track->peaks : track->without_credit, count);
     outlet_put_u32s(outlet, track->reputations, places);
     for (const struct track_point *point = track->points; point < track->points + track->points_count; point++) {
         outlet_put_u64(outlet, point->time_us);
@@ -34,6 +38,18 @@ void track_save(const struct track *track, uint32_t places, struct outlet *outle
 
 static enum status track_load_numbers(struct reader *reader, uint64_t *const *ret_numbers, size_t count) {
     for (size_t i = 0; i < count; i++) TRY(reader_u64(reader, ret_numbers[i]));
+    return STATUS_OK;
+}
+
+static enum status track_load_stakes(struct reader *reader, bool has_stakes, struct track_counts *of) {
+    uint64_t *const stakes[] = {&of->awaited, &of->excused, &of->confirmed, &of->staked};
+    uint32_t credit;
+    if (has_stakes) {
+        TRY(reader_i64s(reader, INT64_MIN, INT64_MAX, &of->credit, 1));
+        return track_load_numbers(reader, stakes, sizeof stakes / sizeof *stakes);
+    }
+    TRY(reader_u32(reader, &credit));
+    of->credit = credit;
     return STATUS_OK;
 }
 
@@ -65,11 +81,12 @@ enum status track_load(struct track *track, uint32_t places, struct reader *read
         uint64_t *const counts[] = {&of->answered, &of->wrong,   &of->right,
                                     &of->mistaken, &of->overdue, &of->forfeited};
         TRY(track_load_numbers(reader, counts, sizeof counts / sizeof *counts));
-        TRY(reader_u32(reader, &of->credit));
+        TRY(track_load_stakes(reader, record->has_stakes, of));
     }
     TRY(track_record_valid(record));
     TRY(reader_i64s(reader, 0, TRACK_THRESHOLD_MAX, track->thresholds, count));
-    TRY(reader_u64s(reader, track->newest, track->without_credit, count));
+    TRY(record->has_stakes ? reader_u64s(reader, (uint64_t)TRACK_PEAK_ONE * UINT32_MAX, track->peaks, count)
+                           : reader_u64s(reader, track->newest, track->without_credit, count));
     for (uint32_t m = 0; m < places; m++) TRY(reader_u32_to(reader, TRACK_REPUTATION_ONE, &track->reputations[m]));
     return track_load_history(track, places, reader);
 }

@@ -2,58 +2,52 @@
 
 #include "base/check.h"
 #include "wire/field.h"
+#include "wire/name_list.h"
 #include "wire/terms.h"
 
 enum { CHECKERS_FIELDS = 2, CHECK_HISTORY_FIELDS = 9 };
 
 /* The term. */
 
-static enum status checkers_skip_names(struct reader *reader, uint32_t count) {
-    struct slice before = slice_of(NULL, 0), name;
-    for (uint32_t i = 0; i < count; i++, before = name) {
-        TRY(field_take_text(reader, &name));
-        if (!field_name_valid(name)) return STATUS_BAD_FORMAT;
-        if (!slice_precedes(before, name)) return STATUS_NOT_CANONICAL;
-    }
-    return STATUS_OK;
+static struct name_list checkers_list(const struct checkers *checkers) {
+    return (struct name_list){checkers->count, checkers->names};
 }
 
 enum status checkers_valid(const struct checkers *checkers) {
-    struct reader names = reader_of(checkers->names);
+    const struct name_list list = checkers_list(checkers);
     if (checkers->count > CHECKERS_MAX) return STATUS_TOO_MANY;
     if ((checkers->count > 0) != (checkers->limit_us > 0)) return STATUS_BAD_VALUE;
-    TRY(checkers_skip_names(&names, checkers->count));
-    return reader_end(&names);
+    return name_list_valid(&list, CHECKERS_BYTES_MAX);
 }
 
 void checkers_put(struct writer *writer, const struct checkers *checkers) {
+    const struct name_list list = checkers_list(checkers);
     cbor_put_array(writer, CHECKERS_FIELDS);
-    cbor_put_array(writer, checkers->count);
-    writer_put(writer, checkers->names.data, checkers->names.bytes);
+    name_list_put(writer, &list);
     cbor_put_uint(writer, checkers->limit_us);
 }
 
 enum status checkers_take(struct reader *reader, struct checkers *ret_checkers) {
+    struct name_list list;
     TRY(cbor_take_array_exactly(reader, CHECKERS_FIELDS));
-    TRY(field_take_count(reader, CHECKERS_MAX, &ret_checkers->count));
-    const struct reader start = *reader;
-    TRY(checkers_skip_names(reader, ret_checkers->count));
-    ret_checkers->names = slice_of(start.data, start.bytes - reader->bytes);
+    TRY(name_list_take(reader, SIZE_MAX, &list));
+    if (list.count > CHECKERS_MAX) return STATUS_TOO_MANY;
+    *ret_checkers = (struct checkers){.count = list.count, .names = list.encoded};
     TRY(cbor_take_uint(reader, &ret_checkers->limit_us));
     return ret_checkers->count > 0 && ret_checkers->limit_us > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 struct slice checkers_name(const struct checkers *checkers, uint32_t i) {
-    struct reader names = reader_of(checkers->names);
+    struct name_list rest = checkers_list(checkers);
     struct slice name = {0};
-    for (uint32_t taken = 0; taken <= i; taken++) MUST(field_take_text(&names, &name));
+    CHECK(i < checkers->count);
+    for (uint32_t taken = 0; taken <= i; taken++) (void)name_list_next(&rest, &name);
     return name;
 }
 
 bool checkers_have(const struct checkers *checkers, struct slice name) {
-    for (uint32_t i = 0; i < checkers->count; i++)
-        if (slice_equal(checkers_name(checkers, i), name)) return true;
-    return false;
+    const struct name_list list = checkers_list(checkers);
+    return name_list_has(&list, name);
 }
 
 /* The history. */

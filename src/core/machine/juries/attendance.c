@@ -23,7 +23,7 @@ static void attendance_on_loss(struct machine *machine, const struct row *row, s
     attendance->run = 0;
     attendance->lost_us = machine->setting.now_us;
     for (uint32_t m = 0; m < machine_places(machine); m++)
-        if (machine_weight(machine, m) > 0 && !row_first_report(row, m, &report))
+        if (rounds_counts(machine, row, m) && !row_first_report(row, m, &report))
             juries_juror(machine, row->topic, m)->shortfall++;
 }
 

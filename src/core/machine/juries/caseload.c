@@ -70,23 +70,22 @@ void caseload_on_ballot(struct machine *machine, const struct row *row, uint32_t
 
 /* Time. */
 
-/* The members with weight. */
+/* The stations with weight. */
 struct turnout {
     uint32_t voted, awaited;
 };
 
 static struct turnout caseload_turnout(const struct machine *machine, const struct row *row) {
-    const uint32_t *weights = machine->setting.context.weights;
     uint32_t voted = 0, all = 0;
-    for (uint32_t i = 0; i < row->reports; i++) voted += weights[row_ballot(row, i).member] > 0;
-    for (uint32_t m = 0; m < machine_places(machine); m++) all += weights[m] > 0;
+    for (uint32_t i = 0; i < row->reports; i++) voted += rounds_counts(machine, row, row_ballot(row, i).member);
+    for (uint32_t m = 0; m < machine_places(machine); m++) all += rounds_counts(machine, row, m);
     return (struct turnout){voted, all - voted};
 }
 
 /* Newcomers may never see a case that began before them, so the quorum of that time is enough for its window. */
 static void caseload_start_clock(const struct machine *machine, const struct row *row, uint32_t voted,
                                  struct case_clock *clock) {
-    uint32_t least = quorum_minority(machine->setting.context.heads) + 1, quorum = rounds_quorum(machine);
+    uint32_t least = quorum_minority(machine->setting.context.heads) + 1, quorum = rounds_quorum_of(machine, row);
     if (clock->stage == CASE_NAMED) {
         if (voted < least) return;
         *clock = (struct case_clock){
@@ -97,15 +96,26 @@ static void caseload_start_clock(const struct machine *machine, const struct row
         clock->quorum_us = num_max_u64(rounds_enough_us(machine, row, wanted), 1);
 }
 
-/* Of a begun case, by the present terms. */
-static void caseload_schedule(const struct topic_terms *terms, uint64_t now_us, struct row_extra *extra) {
+/* When the question's period ends; 0 without one. */
+static uint64_t caseload_period_end_us(const struct topic_terms *terms, const struct row *row) {
+    struct slice asset;
+    uint64_t start_us;
+    if (terms->track.period.length_s == 0) return 0;
+    MUST(period_subject_split(row_subject(row), &asset, &start_us));
+    return start_us + period_length_us(terms->track.period);
+}
+
+/* Of a begun case, by the present terms. Stations measure until a period ends, so no wait for them begins before that. */
+static void caseload_schedule(const struct topic_terms *terms, const struct row *row, uint64_t now_us,
+                              struct row_extra *extra) {
     struct case_clock *clock = &extra->clock;
+    const uint64_t from_us = caseload_period_end_us(terms, row), begun_us = num_max_u64(clock->begun_us, from_us);
     uint64_t end_us = UINT64_MAX, stalls_us = UINT64_MAX;
-    if (terms->jury.deadline_us > 0) end_us = subjects_after(clock->begun_us, terms->jury.deadline_us);
+    if (terms->jury.deadline_us > 0) end_us = subjects_after(begun_us, terms->jury.deadline_us);
     if (clock->quorum_us > 0)
-        end_us = num_min_u64(end_us, subjects_after(clock->quorum_us, terms->terms.window_us));
+        end_us = num_min_u64(end_us, subjects_after(num_max_u64(clock->quorum_us, from_us), terms->terms.window_us));
     else
-        stalls_us = subjects_after(clock->begun_us, terms->terms.window_us);
+        stalls_us = subjects_after(begun_us, terms->terms.window_us);
     bool gets_row = clock->quorum_us > 0 || terms->jury.deadline_us > 0;
     extra->until_us = gets_row ? end_us : 0;
     clock->due_us = gets_row ? end_us : subjects_after(clock->begun_us, terms->lifetime_us);
@@ -206,7 +216,7 @@ static bool caseload_is_ripe(const struct case_file *file, struct turnout turnou
     const struct machine *machine = file->machine;
     if (file->extra.until_us == 0 || file->ports == NULL) return false;
     if (file->extra.until_us <= machine->setting.now_us) return true;
-    if (turnout.voted < rounds_quorum(machine)) return false;
+    if (turnout.voted < rounds_quorum_of(machine, file->row)) return false;
     if (turnout.awaited == 0) return true;
     return file->topic->shown.record.terms.jury.is_early &&
            (PLANTED_BUG(EARLY_AT_ANY_QUORUM) || juries_is_settled(machine, file->row, turnout.awaited));
@@ -219,7 +229,7 @@ static void caseload_settle_open(struct case_file *file, bool has_new_record) {
     caseload_start_clock(machine, file->row, turnout.voted, &extra->clock);
     bool has_begun = extra->clock.stage != CASE_NAMED;
     extra->until_us = 0;
-    if (has_begun) caseload_schedule(&file->topic->shown.record.terms, machine->setting.now_us, extra);
+    if (has_begun) caseload_schedule(&file->topic->shown.record.terms, file->row, machine->setting.now_us, extra);
     if (file->row->reports == 0 ||
         (has_begun && extra->until_us == 0 && extra->clock.due_us <= machine->setting.now_us)) {
         file->topic->shown.record.caseload.lapsed += has_begun && !PLANTED_BUG(LAPSED_CASE_NOT_COUNTED);
@@ -228,7 +238,7 @@ static void caseload_settle_open(struct case_file *file, bool has_new_record) {
         caseload_date(file);
         caseload_forget(file);
     } else if (caseload_is_ripe(file, turnout)) {
-        caseload_seal(file, turnout.voted >= rounds_quorum(machine));
+        caseload_seal(file, turnout.voted >= rounds_quorum_of(machine, file->row));
     } else {
         if (has_new_record) caseload_date(file);
         caseload_keep(file, has_new_record);

@@ -118,6 +118,7 @@ void juries_count_misses(struct machine *machine, const struct row *row, uint64_
     if (!juries_have_slot(machine, row->topic) || row->reports == machine->setting.context.heads) return;
     for (uint32_t m = 0; m < machine_places(machine); m++) {
         if (!roster_has(&machine->membership.roster, m) || row_first_report(row, m, &report)) continue;
+        if (!rounds_is_station(machine, row->topic, m)) continue;
         struct juror *juror = juries_juror(machine, row->topic, m);
         juror->missed++;
         /* In a jury that hurries, one late ballot is no silence: the first miss after a ballot only draws level with it. */
@@ -172,8 +173,11 @@ uint64_t machine_stalled(const struct machine *machine, struct slice topic) {
 }
 
 uint64_t machine_stalled_for(const struct machine *machine, struct slice topic, uint32_t member) {
-    const struct topic_slot *jury = &machine->topics.slots[juries_slot_of(machine, topic)];
-    return machine_weight(machine, member) > 0 ? jury->stalled - jury->stalled_with[member] : 0;
+    const uint32_t slot = juries_slot_of(machine, topic);
+    const struct topic_slot *jury = &machine->topics.slots[slot];
+    return machine_weight(machine, member) > 0 && rounds_is_station(machine, slot, member)
+               ? jury->stalled - jury->stalled_with[member]
+               : 0;
 }
 
 bool machine_is_sealed_case(const struct machine *machine, const struct question_id *id) {

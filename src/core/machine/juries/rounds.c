@@ -43,6 +43,9 @@ static enum status rounds_check_form(const struct topic_terms *terms, struct sli
                                      const struct item_tell *tell) {
     struct slice name;
     uint64_t start_us;
+    if (terms->track.period.length_s > 0 &&
+        period_subject_read(terms->track.period, subject, &name, &start_us) != STATUS_OK)
+        return STATUS_WANTS_PERIOD;
     if (topic_is_tracked(terms)) return rounds_check_logliks(terms, tell);
     if ((tell->odds > 0) != (topic_is_calibrated(terms) && tell->loglik[0] >= 0) ||
         (tell->gap > 0 && !topic_has_checkers(terms)))
@@ -87,6 +90,8 @@ enum status rounds_check(const struct record_topic *topic, const struct row *row
 bool rounds_is_early(const struct topic_terms *terms, struct slice subject, uint64_t now_us) {
     struct slice name;
     uint64_t start_us;
+    if (terms->track.period.length_s > 0)
+        return period_subject_split(subject, &name, &start_us) == STATUS_OK && start_us > now_us;
     return topic_is_series(terms) && round_subject_read(&terms->series, subject, &name, &start_us) == STATUS_OK &&
            start_us - num_min_u64(start_us, ROUND_EARLY_US) > now_us;
 }
@@ -133,6 +138,21 @@ uint32_t rounds_quorum(const struct machine *machine) {
     return quorum_size(machine->setting.context.heads, machine->membership.roster.threshold);
 }
 
+bool rounds_is_station(const struct machine *machine, uint32_t topic, uint32_t member) {
+    const struct topic_slot *slot = &machine->topics.slots[topic];
+    return slot->shown.record.terms.track.stations.count == 0 ||
+           member_set_has(&slot->tracked.roles.stations, member);
+}
+
+bool rounds_counts(const struct machine *machine, const struct row *row, uint32_t member) {
+    return machine->setting.context.weights[member] > 0 &&
+           (!row->is_tracked || rounds_is_station(machine, row->topic, member));
+}
+
+uint32_t rounds_quorum_of(const struct machine *machine, const struct row *row) {
+    return row->is_tracked ? machine->topics.slots[row->topic].tracked.roles.quorum : rounds_quorum(machine);
+}
+
 static struct question_context rounds_context(const struct machine *machine) {
     struct question_context context = machine->setting.context;
     context.quorum = rounds_quorum(machine);
@@ -148,7 +168,11 @@ void rounds_read(const struct machine *machine, const struct row *row, const str
                                         .wanted = machine->setting.rules >= RULES_ONE_VERDICT
                                                       ? backing_wanted(&terms->terms, &context)
                                                       : terms_contributors_wanted(&terms->terms, context.quorum)};
-    for (uint32_t m = 0; m < machine_places(machine); m++) ret_round->values[m] = BALLOT_ABSTAINS;
+    if (row->is_tracked) ret_round->wanted = rounds_quorum_of(machine, row);
+    for (uint32_t m = 0; m < machine_places(machine); m++) {
+        ret_round->values[m] = BALLOT_ABSTAINS;
+        if (!rounds_is_station(machine, row->topic, m)) (void)member_set_add(&ret_round->excused, m);
+    }
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
         row_report(row, i, &report);
@@ -229,7 +253,7 @@ uint64_t rounds_enough_us(const struct machine *machine, const struct row *row, 
     for (uint32_t i = 0; i < row->reports; i++) {
         struct machine_report report;
         row_report(row, i, &report);
-        if (machine_weight(machine, report.member) == 0) continue;
+        if (!rounds_counts(machine, row, report.member)) continue;
         uint32_t at = count++;
         for (; at > 0 && times_us[at - 1] > report.told_us; at--) times_us[at] = times_us[at - 1];
         times_us[at] = report.told_us;
@@ -239,7 +263,7 @@ uint64_t rounds_enough_us(const struct machine *machine, const struct row *row, 
 
 bool machine_round_awaits(const struct machine *machine, const struct machine_round *round, uint32_t member) {
     bool owes = round->is_opening ? member_set_has(&round->hidden, member) : !member_set_has(&round->heard, member);
-    return owes && machine_weight(machine, member) > 0;
+    return owes && !member_set_has(&round->excused, member) && machine_weight(machine, member) > 0;
 }
 
 static bool rounds_awaits_anybody(const struct machine *machine, const struct machine_round *round) {

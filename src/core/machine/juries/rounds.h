@@ -24,10 +24,10 @@ struct tombstones *rounds_tombstones(const struct machine *machine, const struct
 uint32_t rounds_words(const struct topic_terms *terms);
 /* `row` may be NULL. STATUS_NOT_ALLOWED for anything but a tell; STATUS_QUESTION_CLOSED; STATUS_DUPLICATE_OBSERVATION for
  * a member's second; STATUS_TOO_EARLY, STATUS_UNKNOWN_OBSERVATION or STATUS_WRONG_OPENING for an opening; and for the wrong
- * form, STATUS_WANTS_NUMBER, STATUS_WANTS_VOTE or STATUS_BAD_FORMAT. */
+ * form, STATUS_WANTS_NUMBER, STATUS_WANTS_VOTE, STATUS_WANTS_PERIOD or STATUS_BAD_FORMAT. */
 enum status rounds_check(const struct record_topic *topic, const struct row *row, struct slice subject,
                          uint32_t member, const struct item *item) MUST_USE;
-/* Whether the subject is of a round that begins too far after `now_us`. */
+/* Whether the subject is of a round that begins too far after `now_us`, or of a period that has not begun. */
 bool rounds_is_early(const struct topic_terms *terms, struct slice subject, uint64_t now_us);
 /* Fills the words for a tell that passed the check. */
 void rounds_fill_report(const struct topic_terms *terms, const struct item_tell *tell, struct machine_report *report);
@@ -36,6 +36,12 @@ enum status rounds_check_loaded(const struct topic_terms *terms, const struct ro
                                 const struct record_belief *belief, const struct row_extra *extra) MUST_USE;
 
 uint32_t rounds_quorum(const struct machine *machine);
+/* A topic of questions has its own. */
+uint32_t rounds_quorum_of(const struct machine *machine, const struct row *row);
+/* Whether the topic takes the member's reports. Only a topic of questions can name its stations. */
+bool rounds_is_station(const struct machine *machine, uint32_t topic, uint32_t member);
+/* Whether the member is a station, and has any weight. */
+bool rounds_counts(const struct machine *machine, const struct row *row, uint32_t member);
 void rounds_read(const struct machine *machine, const struct row *row, const struct row_extra *extra,
                  struct machine_round *ret_round);
 /* Brings the numbers of an open round's belief up to date. Returns whether they would make a verdict. A calibrated

@@ -208,7 +208,28 @@ static enum status dockets_put_call(struct docket_run *run, const struct roster 
     return hash_equal(&seal.jurors, &run->jurors_hash) ? STATUS_OK : STATUS_MISSING;
 }
 
-static void dockets_put_object(struct docket_run *run, const struct roster *roster, const struct docket_case *one) {
+/* The state has an answer and its votes only for as long as they can be corrected. */
+static void dockets_put_answer(struct text *text, const struct machine *machine, const struct record_belief *belief) {
+    struct waiting_question one;
+    if (!record_belief_is_tracked(belief) || !machine_find_waiting(machine, &belief->question, &one)) return;
+    if (one.question.answer == TRACK_NONE || one.question.answer == TRACK_PASSED_OVER) return;
+    text_put_text(text, ", \"answer\": ");
+    purpose_put_string_or_null(text, one.question.answer == TRACK_UNKNOWN
+                                         ? slice_of(NULL, 0)
+                                         : answer_name(belief->hypotheses, one.question.answer));
+    text_put_text(text, ", \"answer_votes\": {");
+    for (uint32_t m = 0, shown = 0; m < one.votes.bytes; m++) {
+        if (one.votes.data[m] == 0) continue;
+        if (shown++ > 0) text_put_text(text, ", ");
+        text_put_string(text, slice_of_text(machine_roster(machine)->names[m]));
+        text_put_text(text, ": ");
+        text_put_string(text, answer_name(belief->hypotheses, vote_value(one.votes.data[m])));
+    }
+    text_put_text(text, "}");
+}
+
+static void dockets_put_object(struct docket_run *run, const struct machine *machine, const struct roster *roster,
+                               const struct docket_case *one) {
     struct text *text = &run->lines;
     char position[DOCKET_POSITION_BYTES], time[RFC3339_BYTES];
     text_format(text, "{\"number\": %" PRIu64 ", \"question\": ", run->at.number);
@@ -225,6 +246,7 @@ static void dockets_put_object(struct docket_run *run, const struct roster *rost
                 one->verdict.heads);
     render_word(text, "time", rfc3339_put(one->verdict.verdict_time_us, RFC3339_SECONDS, time));
     render_word(text, "position", docket_position_text(&run->at, position));
+    dockets_put_answer(text, machine, &one->verdict);
     jury_put_ballots(text, roster, &one->verdict, &one->entry);
     text_put_text(text, run->at.number < run->until.number ? "},\n" : "}\n");
 }
@@ -248,7 +270,7 @@ static bool dockets_portion(struct request *request) {
         if (run->is_table)
             dockets_put_row(&run->lines, &one.verdict);
         else
-            dockets_put_object(run, &roster, &one);
+            dockets_put_object(run, http_machine(request->http), &roster, &one);
         run->at = one.entry.before;
         run->leaf = one.entry.previous_leaf;
     }
@@ -380,16 +402,6 @@ void dockets_handle_juries(struct request *request) {
     jury_put_all(&text, http_machine(request->http), &request->caller.topics);
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
-}
-
-/* The state has an answer only for as long as it can be corrected. */
-static void dockets_put_answer(struct text *text, const struct machine *machine, const struct record_belief *belief) {
-    struct waiting_question one;
-    if (!machine_find_waiting(machine, &belief->question, &one)) return;
-    if (one.question.answer >= belief->hypotheses_count && one.question.answer != TRACK_UNKNOWN) return;
-    text_put_text(text, ", \"answer\": ");
-    purpose_put_string_or_null(text, one.question.answer == TRACK_UNKNOWN ? slice_of(NULL, 0)
-                                                                          : belief->hypotheses[one.question.answer]);
 }
 
 void dockets_put_ballots(struct text *text, struct http *http, const struct record_belief *belief) {

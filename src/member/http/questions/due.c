@@ -1,12 +1,12 @@
-/* GET /v1/topics/{topic}/due: the questions that await the checker's answer, in the order of sealing. It shows no verdict or call,
- * which could sway the checker. A cursor is the number of the last question of a page. */
+/* GET /v1/topics/{topic}/due: the questions that await an answer and lack this member's vote, in the order of sealing. It shows no verdict,
+ * call or vote, which could sway a checker. A cursor is the number of the last question of a page. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "api/purpose.h"
 #include "api/render.h"
 #include "codec/rfc3339.h"
-#include "http/server/resource.h"
+#include "http/server/state.h"
 #include "index/docket_search.h"
 #include "machine/questions/track_reads.h"
 
@@ -34,19 +34,18 @@ static void due_insert(struct due_page *page, struct due_question question) {
     page->questions[at] = question;
 }
 
-/* Only overdue verdicts are out of order, so without any, a full page ends the search. */
-static void due_gather(const struct machine *machine, struct slice topic, uint64_t after, struct due_page *page) {
-    const struct track_record *record = &machine_track(machine, topic)->record;
-    uint64_t overdue = 0;
-    for (uint32_t h = 0; h < record->hypotheses_count; h++) overdue += record->of[h].overdue;
+/* Overdue verdicts are out of order, so a full page only narrows the search. Once there is no draw any more, all questions are due. */
+static void due_gather(const struct http *http, const struct record_topic *topic, uint64_t after,
+                       struct due_page *page) {
+    const struct machine *machine = http_machine(http);
+    uint64_t before = UINT64_MAX;
     for (struct waiting_question one = {.link = 0};
-         (page->count < page->most || overdue > 0) && machine_waiting_next(machine, topic, false, &one);) {
-        if (!waiting_is_awaited(&one)) continue;
-        overdue -= one.question.is_overdue;
-        if (one.is_drawn && one.question.number > after)
-            due_insert(page,
-                       (struct due_question){one.id, one.question.number, machine_waiting_until_us(machine, &one),
-                                             .is_overdue = one.question.is_overdue});
+         machine_awaited_next(machine, topic->name, after, before, &one);) {
+        const bool has_voted = http->self < one.votes.bytes && one.votes.data[http->self] > 0;
+        if (has_voted || (!one.is_drawn && topic->terms.track.check_one_in > 1)) continue;
+        due_insert(page, (struct due_question){one.id, one.question.number, machine_waiting_until_us(machine, &one),
+                                               .is_overdue = one.question.is_overdue});
+        if (page->count == page->most) before = page->questions[page->count - 1].number;
     }
 }
 
@@ -109,12 +108,20 @@ static void due_answer(struct request *request, const struct record_topic *topic
 void due_handle(struct request *request) {
     struct machine_topic topic;
     if (!topics_find_kind(request, MODE_TRACKED, &topic)) return;
+    struct situation situation;
+    http_look(request->http, &situation);
+    if (causes_state_is_old(&situation)) {
+        answer_sentence(
+            request, STATUS_BUSY,
+            "this member has stopped or is catching up, so it would list answered questions as due; try again in a moment");
+        return;
+    }
     struct due_page page = {calloc(request->limit + 1, sizeof *page.questions), .most = request->limit + 1};
     if (page.questions == NULL) {
         answer_status(request, STATUS_BUSY, NULL);
         return;
     }
-    due_gather(http_machine(request->http), topic.record.name, request->from.major, &page);
+    due_gather(request->http, &topic.record, request->from.major, &page);
     due_answer(request, &topic.record, &page);
     text_free(&page.subjects);
     free(page.questions);

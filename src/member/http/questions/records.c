@@ -1,6 +1,8 @@
 /* GET /v1/topics/{topic}/record: a topic's track record as this member has executed it, and why it holds verdicts back. */
 #include <inttypes.h>
 
+#include "api/purpose.h"
+#include "api/render.h"
 #include "api/topic.h"
 #include "client/connection.h"
 #include "diagnosis/health_tracks.h"
@@ -9,11 +11,21 @@
 #include "machine/questions/track_reads.h"
 #include "publish/track_json.h"
 
-static void records_put_terms(struct text *text, const struct topic_terms *terms) {
+static void records_put_terms(struct text *text, const struct machine *machine, const struct record_topic *topic) {
+    const struct topic_terms *terms = &topic->terms;
+    const struct track_roles *roles = machine_track_roles(machine, topic->name);
+    const struct track_record *record = &machine_track(machine, topic->name)->record;
+    const uint32_t heads = machine_heads(machine);
+    const struct name_list lone =
+        track_trusts_checkers(&terms->track, heads) ? terms->track.checkers : (struct name_list){0};
     text_put_text(text, ", \"checker\": ");
-    text_put_string(text, terms->track.checker);
-    text_format(text, ", \"terms\": {\"one_in\": %" PRIu32, terms->terms.one_in);
-    topic_render_track(text, &terms->track);
+    purpose_put_string_or_null(text, track_lone_checker(&terms->track));
+    render_set(text, "checkers", machine_roster(machine), &roles->checkers);
+    render_set(text, "stations", machine_roster(machine), &roles->stations);
+    topic_render_names(text, "trusted", record->has_stakes ? &record->trusted : &lone);
+    text_format(text, ", \"answers_needed\": %" PRIu32 ", \"listed\": %" PRIu64 ", \"terms\": {\"one_in\": %" PRIu32,
+                roles->needed, record->listed, terms->terms.one_in);
+    topic_render_track(text, &terms->track, heads);
     text_put_text(text, "}");
 }
 
@@ -53,7 +65,7 @@ void records_handle(struct request *request) {
     const struct docket *docket = machine_docket(http_machine(request->http), topic.record.name);
     text_put_text(&text, "{\"topic\": ");
     text_put_string(&text, topic.record.name);
-    records_put_terms(&text, &topic.record.terms);
+    records_put_terms(&text, http_machine(request->http), &topic.record);
     text_format(&text, ", \"sealed\": %" PRIu64 ", \"decided\": %" PRIu64 ", \"pending\": %" PRIu64,
                 docket->sealed.number, docket->decided, topic.record.caseload.pending);
     records_put_troubles(&text, request->http, &topic.record);

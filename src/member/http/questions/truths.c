@@ -82,41 +82,65 @@ static bool truths_is_in_flight(const struct http *http, const struct item *item
     return dedup_find(&http->index->dedup, &hashed, &place) != DEDUP_UNKNOWN && place.seq > lane.committed_seq;
 }
 
-/* Only a row that replaces an answer is sent as a correction, so that a retry has the same bytes with and without `correct`. */
+static enum status truths_check(const struct truths_topic *topic, const struct truth_row *row) {
+    return machine_check_item(http_machine(topic->http), topic->http->self,
+                              &(struct item){.kind = ITEM_TRUTH, .truth = row->truth}, slice_of(NULL, 0));
+}
+
+/* Only a row that replaces a vote is sent as a correction, so that a retry has the same bytes with and without `correct`. */
 static enum status truths_judge_waiting(const struct truths_topic *topic, const struct waiting_question *one,
                                         struct truth_row *row) {
     const struct track_terms *terms = &topic->record->terms.track;
     row->question = one->question;
     if (!one->is_drawn && !question_draw_takes(&topic->secret, &one->id, terms->check_one_in)) return STATUS_NOT_DUE;
-    row->truth.is_correction = topic->is_correction && !waiting_is_awaited(one);
-    const struct item item = {.kind = ITEM_TRUTH, .truth = row->truth};
-    const enum status status =
-        machine_check_item(http_machine(topic->http), topic->http->self, &item, slice_of(NULL, 0));
-    if (status == STATUS_DUPLICATE && truths_is_in_flight(topic->http, &item))
+    enum status status = truths_check(topic, row);
+    row->truth.is_correction = status == STATUS_ANSWERED && topic->is_correction;
+    if (row->truth.is_correction) status = truths_check(topic, row);
+    if (status == STATUS_DUPLICATE &&
+        truths_is_in_flight(topic->http, &(struct item){.kind = ITEM_TRUTH, .truth = row->truth}))
         return truths_refuse(row, STATUS_ANSWERED, truths_on_its_way);
+    if (status == STATUS_OLDER_RULES)
+        return truths_refuse(row, status,
+                             "outage: this answer needs rules 14, to which the members can vote to move");
     if (status != STATUS_ANSWERED) return status;
     return truths_refuse(
         row, status,
         "the question already has another answer; to replace it, add --correct, or \"correct\": true over HTTP");
 }
 
+/* The count of the hypotheses for a word that is no truth. A topic of rules 13 may have a hypothesis called "outage". */
+static int32_t truths_value_of(const struct topic_terms *terms, struct slice word) {
+    if (word.data == NULL) return TRUTH_UNKNOWN;
+    const uint32_t index = topic_hypothesis_index(terms, word);
+    return index == terms->hypotheses_count && slice_equal(word, slice_of_text(TRUTH_OUTAGE_WORD)) ? TRUTH_OUTAGE
+                                                                                                   : (int32_t)index;
+}
+
+static bool truths_find(const struct truths_topic *topic, const struct question_id *id,
+                        struct waiting_question *ret_one) {
+    return machine_find_waiting(http_machine(topic->http), id, ret_one) && truths_is_of_topic(topic, ret_one);
+}
+
+/* A question whose subject the log has lost is listed as due by its id, so an id can stand for a subject. */
 static enum status truths_judge(const struct truths_topic *topic, const struct truth_form_row *said,
                                 struct truth_row *row) {
-    const struct machine *machine = http_machine(topic->http);
     const struct topic_terms *terms = &topic->record->terms;
     struct waiting_question one;
+    struct question_id id;
     row->truth.question = said->question;
-    row->truth.value = said->truth.data == NULL ? TRUTH_UNKNOWN : (int32_t)topic_hypothesis_index(terms, said->truth);
+    row->truth.value = truths_value_of(terms, said->truth);
     if (row->truth.value == (int32_t)terms->hypotheses_count) return STATUS_UNKNOWN_HYPOTHESIS;
     if (said->subject.data != NULL) {
         if (!field_text_valid(said->subject, SUBJECT_BYTES_MAX))
             return truths_refuse(row, STATUS_BAD_VALUE, "subject: it is empty, too long, or has a control character");
-        MUST(machine_subject_id(machine, &(struct item_subject){topic->record->name, said->subject},
+        MUST(machine_subject_id(http_machine(topic->http), &(struct item_subject){topic->record->name, said->subject},
                                 &row->truth.question));
     }
-    if (machine_find_waiting(machine, &row->truth.question, &one) && truths_is_of_topic(topic, &one))
-        return truths_judge_waiting(topic, &one, row);
-    return truths_judge_absent(topic, row);
+    if (truths_find(topic, &row->truth.question, &one)) return truths_judge_waiting(topic, &one, row);
+    if (bytes_from_hex(said->subject, id.bytes, sizeof id.bytes) != STATUS_OK || !truths_find(topic, &id, &one))
+        return truths_judge_absent(topic, row);
+    row->truth.question = id;
+    return truths_judge_waiting(topic, &one, row);
 }
 
 static int truths_compare(const void *a, const void *b) {
@@ -166,23 +190,35 @@ static enum status truths_submit(struct request *request, struct truths *truths)
     return STATUS_OK;
 }
 
+static enum status truths_check_checker(const struct http *http, struct slice topic, struct refusal *ret_refusal) {
+    const struct machine *machine = http_machine(http);
+    const struct member_set *checkers = &machine_track_roles(machine, topic)->checkers;
+    struct text names = {0};
+    if (member_set_has(checkers, http->self))
+        return machine_roster(machine)->rules < RULES_STAKES || machine_member(machine, http->self).proof == 0
+                   ? STATUS_OK
+                   : refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
+                                 "the group has a proof against this member, so its answers no longer count");
+    render_put_names(&names, machine_roster(machine), checkers);
+    (void)refusal_say(ret_refusal, STATUS_NOT_CHECKER,
+                      "only the topic's checkers can answer its questions, and %s%.*s",
+                      names.bytes == 0                  ? "none of them is a member"
+                      : member_set_count(checkers) == 1 ? "that is "
+                                                        : "those are ",
+                      (int)names.bytes, names.bytes > 0 ? names.data : "");
+    text_free(&names);
+    return STATUS_NOT_CHECKER;
+}
+
 /* False: the request is refused. Without its index, a member could not tell a question that is not due from an unknown one. */
 static bool truths_admit(struct request *request, struct machine_topic *ret_topic) {
-    struct http *http = request->http;
-    const struct roster *roster = machine_roster(http_machine(http));
     struct refusal refusal;
     if (!topics_find_kind(request, MODE_TRACKED, ret_topic)) return false;
-    const struct slice checker = ret_topic->record.terms.track.checker;
-    if (!roster_has(roster, http->self) || !slice_equal(checker, slice_of_text(roster->names[http->self])))
-        (void)refusal_say(&refusal, STATUS_NOT_CHECKER,
-                          "only the topic's checker can answer its questions, and that is %.*s",
-                          REFUSAL_QUOTE(checker));
-    else if (!follow_is_whole(http->index))
-        (void)refusal_say(&refusal, STATUS_BUSY, "the member is rebuilding its index; try again in a moment");
-    else
-        return true;
-    answer_refusal(request, &refusal);
-    return false;
+    enum status status = truths_check_checker(request->http, ret_topic->record.name, &refusal);
+    if (status == STATUS_OK && !follow_is_whole(request->http->index))
+        status = refusal_say(&refusal, STATUS_BUSY, "the member is rebuilding its index; try again in a moment");
+    if (status != STATUS_OK) answer_refusal(request, &refusal);
+    return status == STATUS_OK;
 }
 
 /* NULL: the request is refused. */
@@ -212,7 +248,7 @@ void truths_handle(struct request *request) {
     const struct replica_mark mark = replica_mark(http_replica(request->http));
     submitting_begin(request->http);
     enum status status = truths_judge_all(request->http, &topic.record, truths);
-    if (status == STATUS_OK) status = truths_submit(request, truths);
+    if (status == STATUS_OK && !truths->form.is_dry_run) status = truths_submit(request, truths);
     writes_conclude(request, mark, ITEM_TRUTH, status);
 }
 
@@ -299,4 +335,5 @@ void truths_put(struct text *text, const struct request *request) {
     text_format(text, "], \"accepted\": %" PRIu32 ", \"repeated\": %" PRIu32 ", \"not_due\": %" PRIu32, accepted,
                 repeated, not_due);
     text_format(text, ", \"calls\": %" PRIu32 ", \"contradicted\": %" PRIu32, calls, contradicted);
+    if (truths->form.is_dry_run) text_put_text(text, ", \"dry_run\": true");
 }

@@ -14,8 +14,8 @@ static struct item_tell improvise_tracked_report(struct improviser *x) {
 
 void improvise_truth(struct improviser *x, struct item_truth *truth) {
     truth->question = improvise_tracked_report(x).question;
-    truth->value =
-        IMPROVISE_AMONG(x, int32_t, 0, 1, 2, TRACK_HYPOTHESES_MAX - 1, TRUTH_UNKNOWN, TRUTH_DRAWN, TRUTH_PASSED_OVER);
+    truth->value = IMPROVISE_AMONG(x, int32_t, 0, 1, 2, TRACK_HYPOTHESES_MAX - 1, TRUTH_UNKNOWN, TRUTH_DRAWN,
+                                   TRUTH_PASSED_OVER, TRUTH_OUTAGE);
     truth->is_correction = improvise_below(x, 2) == 0;
 }
 
@@ -37,9 +37,12 @@ void improvise_for_tracked(struct improviser *x, struct item *item) {
     if (item->kind != ITEM_TOPIC) return;
     struct topic_terms *terms = &item->topic.terms;
     sim_tracks_proposal(x->witness, x->attacker->number, IMPROVISE_AMONG(x, uint32_t, ONE_IN_MIN, ONE_IN_MAX),
-                        &item->topic);
+                        &x->pieces, &item->topic);
     terms->jury.deadline_us = improvise_number(x, terms->jury.deadline_us);
     terms->jury.is_early = improvise_is_odd(x);
     terms->track.answer_within_us = improvise_number(x, terms->track.answer_within_us);
     terms->track.waiting_max = (uint32_t)improvise_number(x, terms->track.waiting_max);
+    if (improvise_is_odd(x)) terms->track.checkers = (struct name_list){0};
+    terms->track.answers_needed = (uint32_t)improvise_number(x, terms->track.answers_needed);
+    terms->track.period.length_s = (uint32_t)improvise_number(x, 0);
 }
