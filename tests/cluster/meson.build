@@ -56,6 +56,7 @@ foreach name, arguments : {
   'long_reads': [],
   'backup': [],
   'behind_proxy': [],
+  'open_routes': [],
   'bad_input': [],
   'get_only': [],
   'blocking': [],

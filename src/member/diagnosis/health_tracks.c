@@ -346,24 +346,25 @@ static void health_tracks_put_reputations(struct text *text, const char *name, c
                                    (double)of->track->reputations[m] / TRACK_REPUTATION_ONE);
 }
 
-void health_tracks_put_metrics(struct text *text, const struct machine *machine) {
+void health_tracks_put_metrics(struct text *text, const struct machine *machine, enum marking clearance) {
     static const struct {
         const char *name, *help;
         void (*put)(struct text *text, const char *name, const struct health_track *of);
+        bool shows_outcomes;
     } metrics[] = {
         {"track_questions",
          "A topic's questions. The sealed include the decided. The due await an answer, and the waiting are those of them with a verdict.",
-         health_tracks_put_questions},
+         health_tracks_put_questions, false},
         {"track_record",
          "Answered questions with this truth, and those with a right or wrong verdict; overdue and forfeited verdicts for it; its credit.",
-         health_tracks_put_counts},
+         health_tracks_put_counts, true},
         {"track_reputation", "The member's weight in a topic of questions, from 0 to 1.",
-         health_tracks_put_reputations},
+         health_tracks_put_reputations, false},
     };
     for (size_t i = 0; i < sizeof metrics / sizeof *metrics; i++) {
         metrics_put_head(text, metrics[i].name, "gauge", metrics[i].help);
         for (struct machine_topic topic = {0}; health_tracks_next(machine, &topic);)
-            metrics[i].put(text, metrics[i].name,
+            if (!metrics[i].shows_outcomes || topic.record.terms.marking <= clearance) metrics[i].put(text, metrics[i].name,
                            &(struct health_track){machine, &topic.record, machine_track(machine, topic.record.name),
                                                   MEMBERS_MAX});
     }

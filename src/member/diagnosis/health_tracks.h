@@ -13,6 +13,6 @@ void health_tracks_add_of(const struct machine *machine, const struct record_top
                           json_t *troubles);
 /* For all such topics. */
 void health_tracks_add(const struct machine *machine, uint32_t self, json_t *troubles);
-void health_tracks_put_metrics(struct text *text, const struct machine *machine);
+void health_tracks_put_metrics(struct text *text, const struct machine *machine, enum marking clearance);
 
 #endif

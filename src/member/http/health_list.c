@@ -73,7 +73,7 @@ static void health_list_put_cases(struct text *text, const json_t *jury) {
 }
 
 /* A cause keeps its series where a host's own trouble stands for it in the list. */
-void health_list_put_metrics(struct text *text, struct http *http, const struct situation *situation) {
+void health_list_put_metrics(struct text *text, struct http *http, const struct situation *situation, enum marking clearance) {
     json_t *status = health_list_make(http, situation), *seen = json_object();
     const json_t *juries = json_object_get(status, "juries");
     text->failed |= status == NULL;
@@ -85,7 +85,7 @@ void health_list_put_metrics(struct text *text, struct http *http, const struct 
         "A jury's cases. The sealed include the decided, and the pending the stalled. The inquorate were sealed or lapsed without a quorum.");
     for (size_t i = 0; i < json_array_size(juries); i++) health_list_put_cases(text, json_array_get(juries, i));
     health_checks_put_metrics(text, http_machine(http));
-    health_tracks_put_metrics(text, http_machine(http));
+    health_tracks_put_metrics(text, http_machine(http), clearance);
     health_dissent_put_metrics(text, http_machine(http), http->self);
     json_decref(seen);
     json_decref(status);

@@ -75,11 +75,11 @@ void reads_handle_metrics(struct request *request) {
     struct text text = {0};
     http_look_at_all(http, &situation);
     metrics_put(&text, http_replica(http), http_now(http), http_metrics(http), &situation.upkeep.kept);
-    health_list_put_metrics(&text, http, &situation);
+    health_list_put_metrics(&text, http, &situation, access_clearance(request));
     metrics_put_versions(&text, http_replica(http), http_backend(http));
     metrics_put_topics(&text, http_replica(http), stances_objectors(http));
     stances_put_metrics(&text, http);
-    rounds_put_metrics(&text, http);
+    rounds_put_metrics(&text, http, access_clearance(request));
     metrics_put_consumers(&text, http_shares(http), http_deltas(http));
     followers_put_metrics(&text, http);
     sources_put_metrics(&text, http);

@@ -27,6 +27,7 @@ static void users_then_people_root_and_the_own_one(void **state) {
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
         if (origin_user_of(rows[i].user, 998) != rows[i].kind) fail_msg("user %u", (unsigned)rows[i].user);
     assert_int_equal(origin_user_of(998, 998), USER_OWNER);
+    assert_int_equal(origin_user_of(65534, 65534), USER_SERVICE);
 }
 
 /* A child that connects as another user. */

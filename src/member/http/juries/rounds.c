@@ -201,11 +201,15 @@ static void rounds_put_gauge(struct text *text, const char *name, const struct r
     text_format(text, "\"} %.*s\n", (int)writer.bytes, (const char *)digits);
 }
 
-static void rounds_put_straying(struct text *text, const struct machine *machine) {
+static void rounds_put_straying(struct text *text, const struct machine *machine, enum marking clearance) {
     metrics_put_head(text, "series_missed_rounds", "gauge",
                      "Rounds that a station under suspicion has missed by more than the tolerance.");
     for (struct machine_stray one = {0}; machine_stray_next(machine, &one);) {
         char subject[SUBJECT_BYTES_MAX + 1] = "";
+        struct machine_topic topic;
+        if (machine_find_topic(machine, slice_of(one.stray->topic, one.stray->topic_bytes), &topic) != STATUS_OK ||
+            topic.record.terms.marking > clearance)
+            continue;
         memcpy(subject, one.stray->subject, one.stray->subject_bytes);
         text_format(text, "credimus_series_missed_rounds{topic=\"%.*s\",subject=\"", (int)one.stray->topic_bytes,
                     (const char *)one.stray->topic);
@@ -216,7 +220,7 @@ static void rounds_put_straying(struct text *text, const struct machine *machine
     }
 }
 
-void rounds_put_metrics(struct text *text, struct http *http) {
+void rounds_put_metrics(struct text *text, struct http *http, enum marking clearance) {
     static const char *const gauges[ROUNDS_GAUGES][2] = {
         [ROUNDS_VALUE] = {"series_value", "The value of the latest sealed round, if it is decided."},
         [ROUNDS_LOW] = {"series_low", "The lower end of its range."},
@@ -229,7 +233,7 @@ void rounds_put_metrics(struct text *text, struct http *http) {
     struct record_belief belief;
     for (struct machine_topic topic = {0}; machine_topic_next(http_machine(http), topic.record.name, &topic);) {
         struct series_key key = series_key_of(topic.record.name, slice_of(NULL, 0));
-        if (!topic_is_series(&topic.record.terms)) continue;
+        if (!topic_is_series(&topic.record.terms) || topic.record.terms.marking > clearance) continue;
         for (uint32_t i = 0; i < ROUNDS_SCRAPED_MAX && rounds_next_current(http_index(http), &key, &belief); i++) {
             bool is_decided = belief.status == QUESTION_DECIDED;
             const int64_t values[ROUNDS_GAUGES] = {is_decided ? belief.value : INT64_MAX, belief.live.low,
@@ -245,5 +249,5 @@ void rounds_put_metrics(struct text *text, struct http *http) {
         if (lines[g].bytes > 0) text_put(text, lines[g].data, lines[g].bytes);
         text_free(&lines[g]);
     }
-    rounds_put_straying(text, http_machine(http));
+    rounds_put_straying(text, http_machine(http), clearance);
 }

@@ -162,6 +162,13 @@ enum status access_check_topic(const struct request *request, struct slice topic
     return STATUS_NOT_ALLOWED;
 }
 
+/* Without a token, a route that is open to all may be reached by anybody, also through a proxy that does not show. */
+enum marking access_clearance(const struct request *request) {
+    const bool is_open = request->route->is_probe || request->route->role == ROLE_NONE;
+    const bool has_token = request->caller.has_file || request->caller.name[0] != '\0';
+    return is_open && !has_token ? MARKING_GREEN : MARKING_RED;
+}
+
 static enum status access_refuse(struct request *request, const char *reason, const struct refusal *refusal) {
     request->caller.is_watched = false;
     caller_note_refusal(request, reason, refusal);

@@ -25,8 +25,11 @@ bool origin_is_proxied(struct MHD_Connection *connection, const char *version) {
 /* System users are below FIRST_PERSON, or between systemd's dynamic users and nobody (systemd.io/UIDS-GIDS). */
 enum { FIRST_PERSON = 1000, FIRST_DYNAMIC = 61184, LAST_DYNAMIC = 65535 };
 
+/* In a user namespace, Linux shows every user from outside as this one (user_namespaces(7)). */
+enum { OVERFLOW_USER = 65534 };
+
 enum origin_user origin_user_of(uid_t user, uid_t own) {
-    if (user == 0 || user == own) return USER_OWNER;
+    if (user == 0 || (user == own && user != OVERFLOW_USER)) return USER_OWNER;
     return user >= FIRST_PERSON && (user < FIRST_DYNAMIC || user > LAST_DYNAMIC) ? USER_PERSON : USER_SERVICE;
 }
 

@@ -290,6 +290,8 @@ enum status access_check_again(struct request *request, struct refusal *ret_refu
 enum status access_check_topic(const struct request *request, struct slice topic,
                                struct refusal *ret_refusal) MUST_USE;
 enum status access_check_rate(struct request *request, struct refusal *ret_refusal) MUST_USE;
+/* The strictest marking of a topic whose subjects and values this admitted request may see. A token for lists has been held to its own. */
+enum marking access_clearance(const struct request *request);
 /* Whether it shows signs of a proxy, or comes from a local service. */
 bool access_may_be_proxied(const struct request *request);
 void access_handle_token(struct request *request);

@@ -121,7 +121,7 @@ bool rounds_find(struct request *request, const struct machine_topic *topic);
 void rounds_handle_one(struct request *request);
 void rounds_handle_series(struct request *request);
 void rounds_handle_current(struct request *request);
-void rounds_put_metrics(struct text *text, struct http *http);
+void rounds_put_metrics(struct text *text, struct http *http, enum marking clearance);
 void lookup_handle(struct request *request);
 
 /* reads.c */
