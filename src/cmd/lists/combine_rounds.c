@@ -226,7 +226,7 @@ static void combined_put_round(struct combined_rounds *rounds, const struct read
         (void)member_set_add(&heard, readings->list[*at].sensor);
         values[readings->list[*at].sensor] = readings->list[*at].value;
     }
-    int64_t tolerance = series_evaluate(&rounds->terms, &rounds->context, &heard, values, &result);
+    int64_t tolerance = series_evaluate(&rounds->terms, RULES_NEWEST, &rounds->context, &heard, values, &result);
     result.decided &= backing_of_value(&rounds->context, &heard, values, tolerance, &result);
     (void)fprintf(rounds->out, "%s,", rfc3339_put(first.round_us, RFC3339_SECONDS, time));
     output_put_cell(rounds->out, combined_name(readings->subjects, first.subject));

@@ -1,8 +1,10 @@
 /* Juries and series against brute force, and a fleet of sensors with gaps and liars. */
 #include "../crypto/seeded.h"
+#include "base/rules.h"
 #include "belief/huber.h"
 #include "belief/juries/jury.h"
 #include "belief/juries/series.h"
+#include "quorum/quorum.h"
 
 enum { ROUNDS_TEST_MEMBERS = 8, ROUNDS_TEST_QUORUM = 6, ROUNDS_TEST_TOLERANCE = 500 };
 
@@ -101,8 +103,8 @@ static uint32_t rounds_test_decided(struct prng *prng, int dead, int liars, int6
             (void)member_set_add(&heard, (uint32_t)m);
             if (m >= liars) (void)member_set_add(&honest, (uint32_t)m);
         }
-        (void)series_evaluate(&terms, &rounds_test_context, &heard, values, &all);
-        (void)series_evaluate(&terms, &rounds_test_context, &honest, values, &own);
+        (void)series_evaluate(&terms, RULES_NEWEST, &rounds_test_context, &heard, values, &all);
+        (void)series_evaluate(&terms, RULES_NEWEST, &rounds_test_context, &honest, values, &own);
         assert_true(all.live.low_unbounded || (all.live.low <= own.value && own.value <= all.live.high));
         if (all.decided) assert_true(llabs(all.value - own.value) <= ROUNDS_TEST_TOLERANCE);
         decided += all.decided;
@@ -125,7 +127,7 @@ static void a_fleet_that_is_split_decides_nothing(void **state) {
     const struct member_set heard = {{0xff}};
     struct question_result result;
     (void)state;
-    (void)series_evaluate(&terms, &rounds_test_context, &heard, values, &result);
+    (void)series_evaluate(&terms, RULES_NEWEST, &rounds_test_context, &heard, values, &result);
     assert_false(result.decided);
     assert_true(result.live.high > ROUNDS_TEST_TOLERANCE);
 }
@@ -138,8 +140,92 @@ static void liars_cannot_widen_a_relative_tolerance(void **state) {
     struct question_result result;
     (void)state;
     terms.series.relative = SERIES_RELATIVE_ONE / 50;
-    assert_int_equal(series_evaluate(&terms, &rounds_test_context, &heard, values, &result), 200);
+    assert_int_equal(series_evaluate(&terms, RULES_NEWEST, &rounds_test_context, &heard, values, &result), 200);
     assert_true(result.decided);
+}
+
+/* A group of any size and weights, in which some are silent and fewer than a third lie. */
+struct rounds_test_fleet {
+    struct topic_terms terms;
+    struct question_context context;
+    uint32_t weights[MEMBERS_MAX];
+    int64_t values[MEMBERS_MAX];
+    struct member_set heard, honest;
+    uint32_t liars;
+    int64_t least, most; /* of the honest readings */
+};
+
+static void rounds_test_draw_fleet(struct prng *prng, struct rounds_test_fleet *fleet) {
+    const uint32_t n = (uint32_t)prng_between(prng, 1, 25);
+    const int64_t spread = INT64_C(1) << prng_between(prng, 0, 30), truth = prng_between(prng, -1000000, 1000000);
+    const int64_t reach = prng_chance(prng, 1, 4) ? VALUE_MAX / 2 : 3 * spread;
+    const bool are_equal = prng_chance(prng, 1, 2), lie_one_way = prng_chance(prng, 2, 3);
+    *fleet = (struct rounds_test_fleet){.terms = rounds_test_series(prng_between(prng, 1, 20 * spread)),
+                                        .liars = (uint32_t)prng_between(prng, 0, quorum_minority(n)),
+                                        .least = INT64_MAX,
+                                        .most = INT64_MIN};
+    fleet->context = (struct question_context){.members = n, .heads = n, .quorum = quorum_size(n, THRESHOLD_DEFAULT), .weights = fleet->weights};
+    for (uint32_t m = 0; m < n; m++) {
+        const bool lies = m < fleet->liars;
+        fleet->weights[m] = are_equal || lies ? HUBER_WEIGHT_ONE : (uint32_t)prng_between(prng, 1, HUBER_WEIGHT_ONE);
+        fleet->values[m] = truth + (lies ? prng_between(prng, lie_one_way ? reach / 2 : -reach, reach) : prng_between(prng, -spread, spread));
+        if (prng_chance(prng, 1, 8)) continue;
+        (void)member_set_add(&fleet->heard, m);
+        if (lies) continue;
+        (void)member_set_add(&fleet->honest, m);
+        if (fleet->values[m] < fleet->least) fleet->least = fleet->values[m];
+        if (fleet->values[m] > fleet->most) fleet->most = fleet->values[m];
+    }
+}
+
+static void no_liars_move_a_value_out_of_the_honest_readings(void **state) {
+    struct prng prng = seeded_prng();
+    uint32_t decided = 0, outside_before = 0;
+    (void)state;
+    for (int trial = 0; trial < 20000; trial++) {
+        struct rounds_test_fleet fleet;
+        struct question_result all, own, before;
+        rounds_test_draw_fleet(&prng, &fleet);
+        (void)series_evaluate(&fleet.terms, RULES_HONEST_RANGE, &fleet.context, &fleet.heard, fleet.values, &all);
+        (void)series_evaluate(&fleet.terms, RULES_HONEST_RANGE, &fleet.context, &fleet.honest, fleet.values, &own);
+        (void)series_evaluate(&fleet.terms, RULES_HONEST_RANGE - 1, &fleet.context, &fleet.heard, fleet.values, &before);
+        const uint32_t lies = all.contributors - own.contributors;
+        if (all.decided || own.contributors > lies) assert_true(fleet.least <= all.value && all.value <= fleet.most);
+        if (!all.live.low_unbounded) assert_true(all.live.low <= all.value && all.value <= all.live.high);
+        if (!all.live.low_unbounded && lies <= all.live.turned) assert_true(all.live.low <= own.value && own.value <= all.live.high);
+        decided += all.decided;
+        outside_before += before.decided && (before.value < fleet.least || before.value > fleet.most);
+    }
+    assert_true(decided > 10000 && outside_before > 100);
+}
+
+/* Fewer members than the margin can't move the value by more than the tolerance, whatever they say instead. */
+static void the_margin_of_a_held_value_holds(void **state) {
+    struct prng prng = seeded_prng();
+    (void)state;
+    for (int trial = 0; trial < 10000; trial++) {
+        struct rounds_test_fleet fleet;
+        struct question_result first, second;
+        rounds_test_draw_fleet(&prng, &fleet);
+        const int64_t tolerance = series_evaluate(&fleet.terms, RULES_NEWEST, &fleet.context, &fleet.heard, fleet.values, &first);
+        const int64_t lie = prng_chance(&prng, 1, 2) ? VALUE_MAX : -VALUE_MAX;
+        for (uint32_t turned = 1; turned < first.flip_margin; turned++) fleet.values[prng_between(&prng, 0, fleet.context.members - 1)] = lie;
+        (void)series_evaluate(&fleet.terms, RULES_NEWEST, &fleet.context, &fleet.heard, fleet.values, &second);
+        assert_true(llabs(first.value - second.value) <= tolerance);
+    }
+}
+
+static void older_rules_keep_their_value(void **state) {
+    const struct topic_terms terms = rounds_test_series(6500);
+    const struct question_context five = {.members = 5, .heads = 5, .quorum = 4, .weights = rounds_test_full};
+    const int64_t values[] = {100, 6499930, 6500010, 6500060, 6500120};
+    const struct member_set heard = {{0x1f}};
+    struct question_result result;
+    (void)state;
+    (void)series_evaluate(&terms, RULES_HONEST_RANGE - 1, &five, &heard, values, &result);
+    assert_int_equal(result.value, 6499218);
+    (void)series_evaluate(&terms, RULES_HONEST_RANGE, &five, &heard, values, &result);
+    assert_int_equal(result.value, 6499930);
 }
 
 int main(void) {
@@ -147,6 +233,9 @@ int main(void) {
         cmocka_unit_test(by_default_a_jury_of_eight_needs_six_votes_of_eight),
         cmocka_unit_test(a_jury_adds_strengths_and_its_margin_and_support_are_exact),
         cmocka_unit_test(most_rounds_are_decided_and_each_range_holds_the_honest_value),
+        cmocka_unit_test(no_liars_move_a_value_out_of_the_honest_readings),
+        cmocka_unit_test(the_margin_of_a_held_value_holds),
+        cmocka_unit_test(older_rules_keep_their_value),
         cmocka_unit_test(a_fleet_that_is_split_decides_nothing),
         cmocka_unit_test(liars_cannot_widen_a_relative_tolerance),
     };

@@ -1,7 +1,9 @@
 #include "belief/juries/series.h"
 
 #include "base/check.h"
+#include "base/rules.h"
 #include "belief/margin.h"
+#include "quorum/quorum.h"
 
 enum status series_check(const struct topic_terms *terms) {
     const struct terms *own = &terms->terms;
@@ -16,7 +18,37 @@ struct series_round {
     struct huber_sample sides[2];
     int64_t value;
     int64_t tolerance;
+    uint32_t liars; /* that the group bears; 0 under rules that don't hold the value */
 };
+
+/* Of k readings x_1 <= ... <= x_k, at least one among the lowest f + 1 is honest, and one among the highest f + 1. So
+ *
+ *     value = min(max(location, x_(f+1)), x_(k-f))
+ *
+ * lies within the honest readings, whatever their weights. With k <= 2f, the middle readings take the place of those two.
+ *
+ * The readings here are the lowest `count`, after the highest `turned` have gone to minus infinity, which is INT64_MIN. */
+static int64_t series_hold(const struct series_round *round, int side, uint32_t count, uint32_t turned, int64_t location) {
+    const struct huber_point *points = round->sides[side].points;
+    if (round->liars == 0) return location;
+    const uint32_t low = (uint32_t)num_min_u64(round->liars, (count - 1) / 2), high = count - 1 - low;
+    if (high < turned) return INT64_MIN;
+    if (location > points[high - turned].value) return points[high - turned].value;
+    return low >= turned && location < points[low - turned].value ? points[low - turned].value : location;
+}
+
+/* The value never falls when a reading rises. So it is least without the highest readings, */
+static int64_t series_low_without(const struct series_round *round, int side, uint32_t left_out) {
+    const int64_t location = (int64_t)ratio_round(margin_low_without(&round->sides[side], left_out, NULL), 1, 1);
+    return series_hold(round, side, round->sides[side].count - left_out, 0, location);
+}
+
+/* or if their members lie. */
+static int64_t series_low_with_lies(const struct series_round *round, int side, uint32_t turned) {
+    struct ratio low;
+    const int64_t location = margin_low(&round->sides[side], turned, &low) ? (int64_t)ratio_round(low, 1, 1) : INT64_MIN;
+    return series_hold(round, side, round->sides[side].count, turned, location);
+}
 
 /* Of the two middle readings, the one nearer to zero counts, so that liars can't widen it past an honest one's. */
 static int64_t series_tolerance(const struct topic_terms *terms, const struct huber_sample *sample) {
@@ -31,10 +63,7 @@ static struct question_interval series_without(const struct series_round *round,
     if (left_out >= round->sides[0].count)
         return (struct question_interval){.turned = left_out, .low_unbounded = true, .high_unbounded = true};
     if (left_out == 0) return (struct question_interval){.low = round->value, .high = round->value};
-    return (struct question_interval){.turned = left_out,
-                                      .low = ratio_round(margin_low_without(&round->sides[0], left_out, NULL), 1, 1),
-                                      .high =
-                                          -ratio_round(margin_low_without(&round->sides[1], left_out, NULL), 1, 1)};
+    return (struct question_interval){.turned = left_out, .low = series_low_without(round, 0, left_out), .high = -series_low_without(round, 1, left_out)};
 }
 
 static bool series_survives_silence(const struct series_round *round, uint32_t members) {
@@ -44,10 +73,8 @@ static bool series_survives_silence(const struct series_round *round, uint32_t m
 }
 
 static bool series_survives_lies(const struct series_round *round, uint32_t members) {
-    struct ratio low, high;
-    return margin_low(&round->sides[0], members, &low) && margin_low(&round->sides[1], members, &high) &&
-           ratio_round(low, 1, 1) >= round->value - round->tolerance &&
-           -ratio_round(high, 1, 1) <= round->value + round->tolerance;
+    return series_low_with_lies(round, 0, members) >= round->value - round->tolerance &&
+           series_low_with_lies(round, 1, members) >= -round->value - round->tolerance;
 }
 
 /* The fewest members that the value does not survive. It never survives all. */
@@ -74,13 +101,13 @@ static void series_judge(const struct terms *terms, const struct series_round *r
                       result->support >= support && result->flip_margin >= terms->min_margin;
 }
 
-int64_t series_evaluate(const struct topic_terms *terms, const struct question_context *context,
+int64_t series_evaluate(const struct topic_terms *terms, uint32_t rules, const struct question_context *context,
                         const struct member_set *heard, const int64_t *values, struct question_result *ret_result) {
     uint32_t n = context->heads, q = context->quorum, weights[MEMBERS_MAX];
     int64_t readings[MEMBERS_MAX];
     struct huber_point points[2][MEMBERS_MAX];
     struct huber_zeros zeros;
-    struct series_round round = {.tolerance = terms->terms.decide_at};
+    struct series_round round = {.tolerance = terms->terms.decide_at, .liars = rules >= RULES_HONEST_RANGE ? quorum_minority(n) : 0};
     CHECK(context->members <= MEMBERS_MAX && q <= n);
     for (uint32_t m = 0; m < context->members; m++) {
         weights[m] = member_set_has(heard, m) ? context->weights[m] : 0;
@@ -96,7 +123,7 @@ int64_t series_evaluate(const struct topic_terms *terms, const struct question_c
         huber_sample_mirror(&round.sides[1]);
         bool is_bounded = huber_zeros(&round.sides[0], NULL, &zeros);
         CHECK(is_bounded);
-        round.value = (int64_t)ratio_round(huber_midpoint(&zeros), 1, 1);
+        round.value = series_hold(&round, 0, count, 0, (int64_t)ratio_round(huber_midpoint(&zeros), 1, 1));
     }
     *ret_result = (struct question_result){.contributors = count,
                                            .live = series_without(&round, n - q),
