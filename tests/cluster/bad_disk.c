@@ -1,5 +1,8 @@
-/* Preloaded by test_safe_backup.py. The disk is full when a file is to get the name $FULL_AT, except to move one back. And a file
- * whose path ends in $SPOILS gets a wrong byte when it is synced. The user credimus exists. */
+/* Preloaded by test_safe_backup.py and test_losses.py. The disk is full when a file is to get the name $FULL_AT, except to move one back. And a file
+ * whose path ends in $SPOILS gets a wrong byte when it is synced. The user credimus exists.
+ *
+ * $ODD_DISK names a file system to imitate: "fat" has no links, "nfs" can't rename without replacing and turns an flock on a file into a
+ * lock on all its bytes, and "fuse" is FAT through FUSE, which has neither way to give a new name. */
 #include <errno.h>
 #include <fcntl.h>
 #include <pwd.h>
@@ -7,6 +10,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -22,7 +27,31 @@ static bool bad_disk_is_full(const char *name) {
     return !bad_disk_has_failed && full_at != NULL && strcmp(name, full_at) == 0;
 }
 
+static bool bad_disk_is(const char *name) {
+    const char *disk = getenv("ODD_DISK");
+    return disk != NULL && strcmp(disk, name) == 0;
+}
+
+static int bad_disk_fail(int error) {
+    errno = error;
+    return -1;
+}
+
+BAD_DISK_EXPORT int renameat2(int oldfd, const char *old, int newfd, const char *new, unsigned flags) {
+    if (flags != 0 && (bad_disk_is("nfs") || bad_disk_is("fuse"))) return bad_disk_fail(EINVAL);
+    return (int)syscall(SYS_renameat2, oldfd, old, newfd, new, flags);
+}
+
+BAD_DISK_EXPORT int flock(int fd, int operation) {
+    struct stat about;
+    if (!bad_disk_is("nfs") || fstat(fd, &about) != 0 || !S_ISREG(about.st_mode))
+        return (int)syscall(SYS_flock, fd, operation);
+    struct flock all = {.l_type = (short)(operation & LOCK_UN ? F_UNLCK : operation & LOCK_EX ? F_WRLCK : F_RDLCK)};
+    return fcntl(fd, operation & LOCK_NB ? F_OFD_SETLK : F_OFD_SETLKW, &all);
+}
+
 BAD_DISK_EXPORT int link(const char *from, const char *to) {
+    if (bad_disk_is("fat") || bad_disk_is("fuse")) return bad_disk_fail(EPERM);
     return bad_disk_is_full(to) ? -1 : linkat(AT_FDCWD, from, AT_FDCWD, to, 0);
 }
 

@@ -290,7 +290,7 @@ def erase(cluster, question):
     for file in glob.glob(os.path.join(keep.directory, "ledger.db*")):
         os.remove(file)
     keep.start()
-    cluster.wait_until(lambda: cluster.answers(keep), "a member that lost everything answers")
+    cluster.wait_until(lambda: keep.get("/readyz"), "a member that lost everything has recovered")
     cluster.settle()
     for member in cluster.members:
         path = os.path.join(cluster.directory, f"m{member.number}.cert")

@@ -320,7 +320,7 @@ def files(work: Path) -> None:
     shutil.copy(file, alpha.directory)
     said = back_up(alpha, work / "lacking.tar", expect=1)
     assert "sources.db (it is damaged)" in said and "alpha.tar (another backup)" in said, said
-    said = Machine(work, "alpha").setup("restore", work / "lacking.tar", "--alone", expect=1)
+    said = Machine(work, "alpha").setup("restore", work / "lacking.tar.incomplete", "--alone", expect=1)
     assert "sources.db (it is damaged)" in said and "is restored, but" in said, said
     for path in alpha.directory.glob("ledger.db*"):
         path.unlink()

@@ -120,9 +120,9 @@ def series(work: Path) -> None:
     back_up(alpha, work / "only.tar", expect=1)
     lose(alpha)
     alpha = Machine(work, "alpha")
-    assert "tls new" in alpha.setup("restore", work / "only.tar", "--alone", expect=1)
+    assert "tls new" in alpha.setup("restore", work / "only.tar.incomplete", "--alone", expect=1)
     assert (alpha.directory / "key").exists()
-    said = Machine(work, "alpha").setup("restore", work / "no-tokens.tar", "--alone", expect=1)
+    said = Machine(work, "alpha").setup("restore", work / "no-tokens.tar.incomplete", "--alone", expect=1)
     assert "tokens.json is missing" in said and "is restored, but" in said, said
 
 

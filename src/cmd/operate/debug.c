@@ -248,6 +248,7 @@ static void add_ledger(struct bundle *bundle) {
                       " others: %" PRIu64 " findings\n",
                       checked.heights, checked.batches, checked.contents, checked.leaves, checked.others,
                       checked.findings);
+        if (checked.loss[0] != '\0') (void)fprintf(page.out, LOSS_SAID "%s\n", checked.loss);
     } else if (status == STATUS_LOCKED) {
         (void)fprintf(page.out, "not checked: the member is running; stop it and run `credimus log --check %s`\n",
                       bundle->directory);

@@ -18,8 +18,11 @@
 #include "cmd/terminal/screen.h"
 #include "home/backup_mark.h"
 #include "home/config.h"
+#include "home/interrupt.h"
 #include "home/owner.h"
 #include "recovery/backup_all.h"
+#include "recovery/backup_note.h"
+#include "recovery/backup_series.h"
 
 enum { OPTION_ALL, OPTION_KEEP, OPTION_GZIP };
 enum { BACKUP_KEEP_MAX = 1000 };
@@ -48,6 +51,25 @@ static void backup_print(const struct invocation *invocation, const struct ledge
     command_print_json(json, JSON_COMPACT);
 }
 
+/* Of this series, or else the last that the member has noted. */
+static bool backup_find_whole(const struct backup_plan *plan, struct backup_series_name *ret_whole) {
+    char noted[CONFIG_PATH_BYTES];
+    return (plan->keep > 0 && backup_series_find_whole(plan->path, ret_whole)) ||
+           (backup_note_place(plan->directory, noted) && backup_series_find_whole(noted, ret_whole));
+}
+
+/* Says why there is no new backup, and which earlier one to rely on. */
+static int backup_say_failure(const struct invocation *invocation, const struct backup_plan *plan, enum status status,
+                              const char *why) {
+    char shown[sizeof(struct backup_series_name)];
+    struct backup_series_name whole;
+    if (status == STATUS_USAGE || interrupt_seen()) return command_conclude(invocation, status, why);
+    if (backup_find_whole(plan, &whole))
+        return command_refuse(invocation, status_name(status), "%s. The newest whole backup is %s", why,
+                              screen_cleaned(whole.text, shown, sizeof shown));
+    return command_refuse(invocation, status_name(status), "%s. No earlier whole backup of --all was found", why);
+}
+
 static void backup_print_sentences(const char *label, const json_t *sentences, const json_t *but) {
     char sentence[1024];
     for (size_t i = 0; i < json_array_size(sentences); i++) {
@@ -60,13 +82,18 @@ static void backup_print_sentences(const char *label, const json_t *sentences, c
     }
 }
 
-static int backup_all_print(const struct invocation *invocation, const struct backup_made *made) {
+static int backup_all_print(const struct invocation *invocation, const struct backup_plan *plan,
+                            const struct backup_made *made) {
+    struct config_detail why;
     const struct archive_manifest *manifest = &made->manifest;
     bool is_complete = json_array_size(manifest->damage) == 0;
     if (invocation->json) {
-        command_print_json(json_pack("{s:o, s:I, s:I, s:i, s:O, s:O}", "file", command_json_text(made->path),
+        struct backup_series_name whole;
+        const bool has_whole = !is_complete && backup_find_whole(plan, &whole);
+        command_print_json(json_pack("{s:o, s:I, s:I, s:i, s:O, s:O, s:o*}", "file", command_json_text(made->path),
                                      "height", (json_int_t)made->height, "bytes", (json_int_t)made->bytes, "files",
-                                     (int)made->count, "left_out", manifest->left_out, "damage", manifest->damage),
+                                     (int)made->count, "left_out", manifest->left_out, "damage", manifest->damage,
+                                     "newest_whole", has_whole ? command_json_text(whole.text) : NULL),
                            JSON_COMPACT);
         return is_complete ? COMMAND_DONE : COMMAND_REFUSED;
     }
@@ -77,11 +104,12 @@ static int backup_all_print(const struct invocation *invocation, const struct ba
     (void)printf(
         "It has the member's key. Keep it secret, and on another machine; `credimus setup restore` takes it.\n");
     if (is_complete) return COMMAND_DONE;
-    return command_refuse(
-        invocation, status_name(STATUS_CORRUPT),
+    config_detail_set(
+        &why,
         "this backup is incomplete, so keep the earlier ones. Put the damaged files back from one of those; "
-        "`credimus config check %s` says what else helps",
-        invocation->arguments[0]);
+        "`credimus config check %s` and `credimus status` say what else helps",
+        plan->directory);
+    return backup_say_failure(invocation, plan, STATUS_CORRUPT, why.text);
 }
 
 static bool backup_is_piped(const char *path) {
@@ -121,8 +149,8 @@ static int backup_run_all(const struct invocation *invocation, const struct back
     struct config_detail detail;
     struct backup_made made;
     enum status status = backup_all_run(plan, &made, &detail);
-    if (status != STATUS_OK) return command_conclude(invocation, status, detail.text);
-    int code = backup_all_print(invocation, &made);
+    if (status != STATUS_OK) return backup_say_failure(invocation, plan, status, detail.text);
+    int code = backup_all_print(invocation, plan, &made);
     archive_manifest_free(&made.manifest);
     return code;
 }
@@ -142,7 +170,7 @@ static int backup_run_with_config(const struct invocation *invocation, const str
         return backup_run_all(invocation, plan);
     enum status status = node_config_load_public(invocation->arguments[0], config, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    if (stat(config->ledger_path, &found) != 0 && errno != EACCES)
+    if (stat(config->ledger_path, &found) != 0 && errno != EACCES && !backup_has_run(plan->directory))
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
                               "%s: there is no ledger yet; it is created when the member first starts",
                               config->ledger_path);
@@ -151,13 +179,15 @@ static int backup_run_with_config(const struct invocation *invocation, const str
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
                               "%s already exists; move it away or choose another name", invocation->arguments[1]);
     struct checked_copy copying = {.what = config->ledger_path,
+                                   .meter = copying_show,
                                    .copy = {.source = config->ledger_path,
                                             .path = invocation->arguments[1],
                                             .chain = &config->chain,
                                             .member = config->member}};
-    int code = copying_run(invocation, &copying, &copied);
-    if (code == COMMAND_DONE) backup_print(invocation, &copied);
-    return code;
+    status = checked_copy_run(&copying, &copied, &detail);
+    if (status != STATUS_OK) return backup_say_failure(invocation, plan, status, detail.text);
+    backup_print(invocation, &copied);
+    return COMMAND_DONE;
 }
 
 static int backup_run(const struct invocation *invocation) {
@@ -197,7 +227,7 @@ const struct command command_backup = {
     .more =
         "With --all, FILE has all that an owner would miss: key, ledger, genesis, configuration, TLS authority, tokens, "
         "allow list, bans, objections, and the feeds with their settings. It is a tar file, and as secret as the key; - is standard output. "
-        "If the member is damaged, FILE has what is left, and the exit status is 1. "
+        "If the member is damaged or has lost a part of its ledger, FILE.incomplete has what is left, and the exit status is 1. "
         "--keep is for regular runs: after a failure, `credimus status` warns until the next one has succeeded.\n"
         "Without --all, FILE has only the ledger, for audits and for `credimus restore`.\n"
         "The ledger is a consistent copy, checked row by row as in `credimus log --check`. "

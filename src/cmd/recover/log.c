@@ -278,6 +278,11 @@ static int check_ledger(struct log_walk *walk) {
     struct ledger_checked checked;
     ledger_finding *finding = walk->invocation->json ? NULL : log_print_finding;
     enum status status = ledger_check(walk->config.ledger_path, &walk->config.chain, finding, walk, &checked);
+    if (status == STATUS_CORRUPT && checked.findings == 0)
+        return command_refuse(walk->invocation, status_name(status),
+                              "%s: its rows match their hashes and signatures, but " LOSS_SAID "%s. "
+                              "Start the member, and `credimus status` says how it recovers",
+                              walk->config.ledger_path, checked.loss);
     if (status == STATUS_CORRUPT) {
         return command_refuse(walk->invocation, status_name(status),
                               "%s: %" PRIu64
@@ -291,6 +296,7 @@ static int check_ledger(struct log_walk *walk) {
             "%s: a rewrite was interrupted, and has lost nothing. Start the member once, and check again",
             walk->config.ledger_path);
     if (status != STATUS_OK) return explain_open(walk, status, "");
+    if (checked.loss[0] != '\0') (void)fprintf(stderr, "credimus log: warning: " LOSS_SAID "%s\n", checked.loss);
     if (walk->invocation->json)
         command_print_json(json_pack("{s:I, s:I, s:I, s:I, s:I}", "heights", (json_int_t)checked.heights, "batches",
                                      (json_int_t)checked.batches, "contents", (json_int_t)checked.contents, "leaves",

@@ -7,10 +7,18 @@
 
 #include "base/check.h"
 #include "cmd/command.h"
+#include "cmd/options.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/describe.h"
 #include "home/config.h"
 #include "home/directory.h"
+
+enum { OPTION_ALLOW_INCOMPLETE };
+
+static const struct option_spec restore_options[] = {
+    {"allow-incomplete", NULL, "also take a copy of a ledger that has lost its newest commits", 0},
+    {0},
+};
 
 struct restore_job {
     const struct invocation *invocation;
@@ -28,9 +36,11 @@ static enum status restore_leave_marks(void *context) {
 static void restore_print(const struct restore_job *restoring, const struct ledger_copied *copied) {
     const struct invocation *invocation = restoring->invocation;
     const char *name = restoring->config.genesis.member_names[restoring->config.member];
+    const char *loss = copied->checked.loss;
     if (!invocation->json) {
-        (void)printf("%s: the ledger of %s at height %" PRIu64 ", %" PRIu64 " bytes, all checked. ",
-                     restoring->config.ledger_path, name, copied->height, copied->bytes);
+        (void)printf("%s: the ledger of %s at height %" PRIu64 ", %" PRIu64 " bytes, %s%s. ",
+                     restoring->config.ledger_path, name, copied->height, copied->bytes,
+                     loss[0] == '\0' ? "all checked" : "but " LOSS_SAID, loss);
         if (restoring->is_alone)
             (void)printf("It is alone, so nobody can tell it what it has signed since, and it will sign nothing. "
                          "Let it go on as a successor: credimus group continue %s\n",
@@ -40,20 +50,24 @@ static void restore_print(const struct restore_job *restoring, const struct ledg
                 "At startup it will ask the others what it has signed since, then vote and accept evidence again (under rules 1 it only votes)\n");
         return;
     }
-    json_t *json = json_pack("{s:o, s:s, s:I, s:I}", "file", command_json_text(restoring->config.ledger_path), "name",
-                             name, "height", (json_int_t)copied->height, "bytes", (json_int_t)copied->bytes);
+    json_t *json = json_pack("{s:o, s:s, s:I, s:I, s:o*}", "file", command_json_text(restoring->config.ledger_path),
+                             "name", name, "height", (json_int_t)copied->height, "bytes", (json_int_t)copied->bytes,
+                             "loss", loss[0] != '\0' ? command_json_text(loss) : NULL);
     command_print_json(json, JSON_COMPACT);
 }
 
 static int copy_in(struct restore_job *restoring) {
     struct ledger_copied copied;
-    struct checked_copy copying = {.what = restoring->invocation->arguments[0],
-                                   .copy = {.source = restoring->invocation->arguments[0],
-                                            .path = restoring->config.ledger_path,
-                                            .chain = &restoring->config.chain,
-                                            .member = restoring->config.member},
-                                   .ready = restore_leave_marks,
-                                   .ready_context = restoring};
+    struct checked_copy copying = {
+        .what = restoring->invocation->arguments[0],
+        .copy = {.source = restoring->invocation->arguments[0],
+                 .path = restoring->config.ledger_path,
+                 .chain = &restoring->config.chain,
+                 .member = restoring->config.member,
+                 .allows_loss = option_given(restoring->invocation, OPTION_ALLOW_INCOMPLETE)},
+        .way_out = "give --allow-incomplete to restore what is left",
+        .ready = restore_leave_marks,
+        .ready_context = restoring};
     int code = copying_run(restoring->invocation, &copying, &copied);
     if (code == COMMAND_DONE) {
         restore_print(restoring, &copied);
@@ -97,6 +111,7 @@ const struct command command_restore = {
             "It then votes and accepts evidence again (under rules 1 it only votes). "
             "One that is alone needs `credimus group continue` instead.\n"
             "A file of `credimus backup --all` is for `credimus setup restore`.",
+    .options = restore_options,
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

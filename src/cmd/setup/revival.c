@@ -122,7 +122,8 @@ static int revival_take_ledger(struct revival *revival) {
                                    .copy = {.source = unchecked.text,
                                             .path = revival->config.ledger_path,
                                             .chain = &revival->config.chain,
-                                            .member = revival->config.member}};
+                                            .member = revival->config.member,
+                                            .allows_loss = true}};
     if (revival->config.genesis.engine == ENGINE_NATIVE)
         STEP(copying_run(revival->site->invocation, &copying, &copied));
     revival->height = copied.height;

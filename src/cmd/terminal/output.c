@@ -203,9 +203,8 @@ void output_sweep(const char *path) {
     owner_leave();
 }
 
-/* Unlike rename, link never replaces an existing file. */
 int output_name(const struct invocation *invocation, const char *temporary, const char *path) {
-    bool is_named = OWNER_CALL(path, link(temporary, path)) == 0;
+    bool is_named = OWNER_CALL(path, file_rename_new(temporary, path));
     int error = errno;
     (void)OWNER_CALL(path, unlink(temporary));
     if (is_named && file_sync_name(path) == STATUS_OK) return COMMAND_DONE;

@@ -20,7 +20,7 @@ const struct remedy remedies[] = {
      "Free some space and it will resume. Never delete the ledger or the files next to it.", NULL},
     {"disk_low", HEALTH_CRITICAL, "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
     {"file_lost", HEALTH_WARNING, "A FILE IS LOST OR DAMAGED",
-     "Put it back before the member restarts; a backup has it as member/NAME. If you removed it on purpose, restart the member. "
+     "If a backup has it, as member/NAME, put it back before the member restarts. If you removed it on purpose, restart the member. "
      "`credimus config check` names all such files. Check the disk.",
      NULL},
     {"nobody_remembers", HEALTH_CRITICAL, "NOBODY REMEMBERS WHAT WAS SIGNED",

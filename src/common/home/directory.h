@@ -5,7 +5,7 @@
  *     lane-closed    its used sequence numbers are unknown; stays until the lane is renewed or gets a new key
  *
  * The last two hold, in hex, the key they apply to; with any other text they apply to every key. See also
- * node/witness.h and docs/trust/protocol.md, "Restarts and amnesia". */
+ * ledger/witness.h and docs/trust/protocol.md, "Restarts and amnesia". */
 #ifndef HOME_DIRECTORY_H
 #define HOME_DIRECTORY_H
 

@@ -69,10 +69,24 @@ static enum status file_write_draft(const char *draft, const char *path, unsigne
     return config_refuse(ret_detail, status, "%s cannot be written: %s", path, strerror(error));
 }
 
-/* Returns 0 or an errno, and leaves no draft. NFS can't rename without replacing, and FAT has no links. */
+/* NFS can't rename without replacing, FAT has no links, and FAT through FUSE can do neither. There, only a race can replace a file. */
+bool file_rename_new(const char *from, const char *to) {
+    struct stat about;
+    if (renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) == 0) return true;
+    if (errno != EINVAL && errno != ENOSYS) return false;
+    if (link(from, to) == 0) {
+        (void)unlink(from);
+        return true;
+    }
+    if (errno != EPERM && errno != ENOSYS && errno != EOPNOTSUPP) return false;
+    if (lstat(to, &about) != 0) return rename(from, to) == 0;
+    errno = EEXIST;
+    return false;
+}
+
+/* Returns 0 or an errno, and leaves no draft. */
 static int file_name_draft(const char *draft, const char *path) {
-    int error =
-        renameat2(AT_FDCWD, draft, AT_FDCWD, path, RENAME_NOREPLACE) == 0 || link(draft, path) == 0 ? 0 : errno;
+    int error = file_rename_new(draft, path) ? 0 : errno;
     (void)unlink(draft);
     if (error != 0 || file_sync_name(path) == STATUS_OK) return error;
     (void)unlink(path);

@@ -51,6 +51,8 @@ enum status file_replace_unsynced(const char *path, unsigned mode, struct slice 
                                   struct config_detail *ret_detail) MUST_USE;
 /* Syncs the file's directory, making a link or unlink durable. STATUS_TOO_LARGE, STATUS_IO. */
 enum status file_sync_name(const char *path) MUST_USE;
+/* As rename, but false with EEXIST if the new name is taken. Nothing is synced. */
+bool file_rename_new(const char *from, const char *to) MUST_USE;
 /* Whether two looks at a path have found the same file, with the same bytes. */
 static inline bool file_is_unchanged(const struct stat *a, const struct stat *b) {
     return a->st_dev == b->st_dev && a->st_ino == b->st_ino && a->st_size == b->st_size &&

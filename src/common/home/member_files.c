@@ -8,6 +8,7 @@
     "delete the four tls files, run `credimus tls new MEMBER_DIR HOST`, and set up all hosts again"
 #define REMEDY_ALLOWED "delete it and its copy, and run `credimus allow` again"
 #define REMEDY_LEDGER  "stop the member cleanly and start it again, so that it fetches what is lost"
+#define REMEDY_LOG     "stop the member cleanly, which saves its newest commits, and start it again"
 #define REMEDY_SALTS   "delete it; questions from before the last change of keys can then not be revealed"
 
 enum {
@@ -50,7 +51,7 @@ const struct member_file member_files[] = {
 
     {"ledger.db", KEPT_DATABASE | FILE_OF_CHAIN, FORM_PART, REMEDY_LEDGER, NULL},
     {"ledger.db-wal", DERIVED | FILE_WATCHED, FORM_PART, REMEDY_LEDGER, NULL},
-    {"ledger.db-redo", DERIVED | FILE_WATCHED, FORM_PART, REMEDY_LEDGER, NULL},
+    {"ledger.db-redo", DERIVED | FILE_WATCHED, FORM_PART, REMEDY_LOG, NULL},
     {"sightings.db", KEPT_DATABASE, FORM_ANY, "restart the member; its bans stay, but lose their hosts", "bans-begun"},
     {"sources.db", KEPT_DATABASE, FORM_ANY, "restart the member; each source returns with its next run", NULL},
     {"taxii.db", KEPT_DATABASE, FORM_ANY, "see docs/clients/taxii.md", NULL},

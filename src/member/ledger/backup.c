@@ -10,13 +10,15 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "base/num.h"
+#include "home/keys.h"
 #include "home/owner.h"
 #include "ledger/commit.h"
+#include "ledger/fold.h"
 #include "ledger/folder.h"
 
 enum {
@@ -41,6 +43,7 @@ struct backup_job {
     uint8_t *step; /* STEP_BYTES */
     uint64_t done_bytes;
     uint64_t total_bytes;
+    struct loss_signs signs;
     char name[NAME_BYTES];      /* the copy's temporary name */
     char source_path[PATH_MAX]; /* without links: the ledger's other files lie beside it */
 };
@@ -89,8 +92,9 @@ static enum status copy_bytes(struct backup_job *copying, int from, int to) {
 static enum status backup_lock_source(const struct backup_job *copying) {
     const struct timespec pause = {.tv_nsec = LOCK_PAUSE_MS * 1000000L};
     for (int i = 0; i < LOCK_TRIES; i++) {
-        if (flock(copying->source, LOCK_SH | LOCK_NB) == 0) return STATUS_OK;
-        if (errno != EWOULDBLOCK && errno != EINTR) return backup_explain_errno(copying, "locking the ledger", errno);
+        if (fold_lock(copying->source, F_RDLCK)) return STATUS_OK;
+        if (errno != EAGAIN && errno != EACCES && errno != EINTR)
+            return backup_explain_errno(copying, "locking the ledger", errno);
         (void)nanosleep(&pause, NULL);
     }
     return detail_say(copying->detail, STATUS_LOCKED,
@@ -156,6 +160,32 @@ static uint64_t size_of(int file) {
     return fstat(file, &found) == 0 && found.st_size > 0 ? (uint64_t)found.st_size : 0;
 }
 
+/* The member writes a record only after the one before it. So from the last block to the first, a log that grows meanwhile shows no gap. */
+static enum status backup_copy_redo(struct backup_job *copying, int from, int to) {
+    _Static_assert((int)REDO_BYTES_MAX <= (int)STEP_BYTES, "a step holds the redo log");
+    const size_t blocks = (num_min_u64(size_of(from), REDO_BYTES_MAX) + REDO_BLOCK_BYTES - 1) / REDO_BLOCK_BYTES;
+    memset(copying->step, 0, blocks * REDO_BLOCK_BYTES);
+    for (size_t block = blocks; block-- > 0;)
+        if (pread(from, copying->step + block * REDO_BLOCK_BYTES, REDO_BLOCK_BYTES,
+                  (off_t)(block * REDO_BLOCK_BYTES)) < 0)
+            return backup_explain_errno(copying, "reading the redo log", errno);
+    if (backup_write_all(to, copying->step, blocks * REDO_BLOCK_BYTES) != STATUS_OK)
+        return backup_explain_errno(copying, "writing the copy", errno);
+    return backup_report_progress(copying, blocks * REDO_BLOCK_BYTES);
+}
+
+/* A run's first commit makes the log, and is a filing. If that came during the copy, the log is not lost, and holds only later commits. */
+static enum status backup_note_new_redo(struct backup_job *copying) {
+    char source[PATH_MAX + sizeof REDO_SUFFIX], name[NAME_BYTES + sizeof REDO_SUFFIX];
+    int file = -1;
+    (void)snprintf(source, sizeof source, "%s" REDO_SUFFIX, copying->source_path);
+    (void)snprintf(name, sizeof name, "%s" REDO_SUFFIX, copying->name);
+    if (access(name, F_OK) == 0 || OWNER_CALL(copying->copy->source, access(source, F_OK)) != 0) return STATUS_OK;
+    TRY(backup_create_file(copying, name, &file));
+    (void)close(file);
+    return STATUS_OK;
+}
+
 /* SQLite would pad a partial last page with zeros. That might be right, but a truncated file is refused anyway. */
 static enum status check_size(const struct backup_job *copying, uint64_t bytes) {
     uint8_t header[FILE_HEADER_BYTES];
@@ -175,9 +205,10 @@ static enum status copy_both(struct backup_job *copying) {
     /* An interrupted rewrite has left a journal, and the file in any size. */
     TRY(backup_copy_side_file(copying, "-journal", copy_bytes));
     if (copying->done_bytes == 0) TRY(check_size(copying, copying->total_bytes));
-    TRY(backup_copy_side_file(copying, REDO_SUFFIX, copy_bytes));
+    TRY(backup_copy_side_file(copying, REDO_SUFFIX, backup_copy_redo));
     TRY(copy_bytes(copying, copying->source, copying->target));
     TRY(backup_copy_side_file(copying, "-wal", copy_open_log));
+    TRY(backup_note_new_redo(copying));
     if (fstat(copying->source, &after) != 0) return backup_explain_errno(copying, "reading the ledger", errno);
     bool still = before.st_mtim.tv_sec == after.st_mtim.tv_sec && before.st_mtim.tv_nsec == after.st_mtim.tv_nsec;
     return detail_say(copying->detail, still ? STATUS_OK : STATUS_STALE,
@@ -345,18 +376,22 @@ static void take_finding(void *context, const char *table, int64_t row, const ch
 }
 
 static enum status check_copy(struct backup_job *copying, struct ledger_copied *copied) {
-    enum status status = ledger_check(copying->name, copying->copy->chain, take_finding, copying, &copied->checked);
+    char text[sizeof LOSS_SAID + LOSS_TEXT_BYTES];
+    enum status status = ledger_check_with_signs(copying->name, copying->copy->chain, &copying->signs, take_finding,
+                                                 copying, &copied->checked);
     if (status == STATUS_WRONG_CHAIN)
         return detail_say(copying->detail, status, "it is of another chain: its chain id is not that of the genesis");
-    return detail_explain(copying->detail, status, "checking the copy", "");
+    TRY(detail_explain(copying->detail, status, "checking the copy", ""));
+    if (copied->checked.loss[0] == '\0' || copying->copy->allows_loss) return STATUS_OK;
+    (void)snprintf(text, sizeof text, LOSS_SAID "%s", copied->checked.loss);
+    return detail_say(copying->detail, STATUS_TRUNCATED, text);
 }
 
-/* Unlike rename, link never replaces an existing file. */
 static enum status give_name(const struct backup_job *copying) {
     const struct ledger_copy *copy = copying->copy;
     if (copy->ready != NULL)
         TRY(detail_explain(copying->detail, copy->ready(copy->context), "finishing the copy", ""));
-    if (link(copying->name, copy->path) != 0) {
+    if (!file_rename_new(copying->name, copy->path)) {
         if (errno == EEXIST) return detail_say(copying->detail, STATUS_CONFLICT, EXISTS);
         return backup_explain_errno(copying, "naming the copy", errno);
     }
@@ -379,9 +414,10 @@ static enum status backup_copy_and_merge(struct backup_job *copying, struct ledg
 }
 
 static enum status backup_make_copy(struct backup_job *copying, struct ledger_copied *copied) {
+    loss_look_beside(&copying->signs, copying->copy->source);
     TRY(backup_lock_source(copying));
     const enum status status = backup_copy_and_merge(copying, copied);
-    (void)flock(copying->source, LOCK_UN);
+    (void)fold_lock(copying->source, F_UNLCK);
     TRY(status);
     TRY(check_copy(copying, copied));
     TRY(backup_report_progress(copying, 0));
@@ -418,6 +454,7 @@ static enum status backup_copy_ledger(struct backup_job *copying, struct ledger_
         return backup_explain_errno(copying, "opening the ledger", errno);
     TRY(backup_create_file(copying, copying->name, &copying->target));
     enum status status = backup_make_copy(copying, copied);
+    (void)close(copying->target);
     remove_leftovers(copying);
     return status;
 }
@@ -435,7 +472,6 @@ enum status ledger_copy(const struct ledger_copy *copy, struct ledger_copied *re
         owner_enter(copy->path);
         status = backup_copy_ledger(copying, &copied);
         owner_leave();
-        if (copying->target >= 0) (void)close(copying->target);
         if (copying->source >= 0) (void)close(copying->source);
     }
     free(step);

@@ -1,6 +1,6 @@
 /* Backs up a ledger while its member keeps writing, and restores such a copy.
  *
- * The database file changes only when the WAL is folded into it. A backup holds a shared flock on the file, which makes
+ * The database file changes only when the WAL is folded into it. A backup holds a shared lock on the file, which makes
  * the member defer folding (ledger/fold.h) but never blocks it. The copy is therefore consistent, and includes every
  * commit that was durable when it began. This is not the lock that stops a member from running twice.
  *
@@ -19,6 +19,7 @@ struct ledger_copy {
     const struct hash *chain; /* the expected chain; NULL: any */
     uint32_t member;          /* the expected member; MEMBERS_MAX: any */
     bool is_temporary;        /* the copy need not be durable */
+    bool allows_loss;         /* a source that is not whole (ledger/loss.h) is copied too */
     void *context;
     /* After every step of at most 1 MiB or one batch; false ends the copying. May be NULL. */
     bool (*copied)(void *context, uint64_t done_bytes, uint64_t total_bytes);
@@ -36,7 +37,7 @@ struct ledger_copied {
 /* Mode 0600, durable when this returns STATUS_OK. Otherwise `ret_detail` gets an error message. STATUS_NOT_FOUND: no
  * source. STATUS_CONFLICT: the destination exists. STATUS_WRONG_CHAIN: of another chain or member. STATUS_BAD_FORMAT,
  * STATUS_VERSION: not a ledger, or of another version. STATUS_CORRUPT: a row does not match its hash or signature, or
- * the structure is damaged. STATUS_STALE: the source was folded while it was copied, because its WAL grew too long.
+ * the structure is damaged. STATUS_TRUNCATED: it is not whole. STATUS_STALE: the source was folded while it was copied, because its WAL grew too long.
  * STATUS_LOCKED: a fold or erasure keeps it locked. STATUS_UNAVAILABLE: `copied` returned false. STATUS_DISK_FULL,
  * STATUS_IO, or the status of `ready`. Reads the source once and the copy twice. */
 enum status ledger_copy(const struct ledger_copy *copy, struct ledger_copied *ret_copied, char *ret_detail,

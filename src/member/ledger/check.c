@@ -1,5 +1,5 @@
 /* The offline check: opens the file for reading, lets SQLite check its structure, finds the keys in leaf 0, and walks
- * every table. The log is in check_log.c, the batches are in check_batch.c. */
+ * every table. The log is in check_log.c, the batches are in check_batch.c, and the signs of loss in check_loss.c. */
 #include "ledger/check.h"
 
 #include <stdio.h>
@@ -342,24 +342,8 @@ static enum status open_to_read(struct checking *checking, const char *path) {
     return database_version(checking->database, &checking->version);
 }
 
-/* Its records carry hashes of their own. */
-static enum status check_redo_log(struct checking *checking) {
-    struct redo redo;
-    struct pending writes = {0};
-    bool is_lagging;
-    TRY(redo_init(&redo, sqlite3_db_filename(checking->database, "main")));
-    TRY(database_is_lagging(checking->database, &is_lagging));
-    TRY(database_filing(checking->database, &redo.filing));
-    const enum status status = redo_read(&redo, &writes);
-    pending_clear(&writes);
-    if (status != STATUS_CORRUPT && status != STATUS_NOT_FOUND) return status;
-    if (status == STATUS_CORRUPT || is_lagging)
-        checking_found(checking, "redo log", 0, "the newest commits are lost");
-    return STATUS_OK;
-}
-
-static enum status check_everything(struct checking *checking) {
-    TRY(check_redo_log(checking));
+static enum status check_everything(struct checking *checking, struct loss_signs *signs) {
+    TRY(checking_loss(checking, signs));
     TRY(checking_walk(checking, "database", "PRAGMA integrity_check", check_structure_row));
     TRY(checking_walk(checking, "leaf", "SELECT bytes FROM leaf WHERE idx = 0", find_keys));
     TRY(checking_walk(checking, "epoch",
@@ -381,8 +365,8 @@ static enum status check_everything(struct checking *checking) {
     return check_other_tables(checking);
 }
 
-enum status ledger_check(const char *path, const struct hash *chain, ledger_finding *finding, void *context,
-                         struct ledger_checked *ret_checked) {
+enum status ledger_check_with_signs(const char *path, const struct hash *chain, struct loss_signs *signs,
+                                    ledger_finding *finding, void *context, struct ledger_checked *ret_checked) {
     struct checking *checking = calloc(1, sizeof *checking);
     if (checking == NULL) return STATUS_IO;
     checking->finding = finding;
@@ -390,7 +374,7 @@ enum status ledger_check(const char *path, const struct hash *chain, ledger_find
     enum status status = open_to_read(checking, path);
     if (status == STATUS_OK) status = read_meta(checking, chain);
     if (status == STATUS_OK) {
-        status = check_everything(checking);
+        status = check_everything(checking, signs);
     } else if (status == STATUS_CORRUPT) {
         checking_found(checking, "database", 0, sqlite3_errmsg(checking->database));
     }
@@ -400,4 +384,13 @@ enum status ledger_check(const char *path, const struct hash *chain, ledger_find
     free(checking->rosters);
     free(checking);
     return status;
+}
+
+enum status ledger_check(const char *path, const struct hash *chain, ledger_finding *finding, void *context,
+                         struct ledger_checked *ret_checked) {
+    struct loss_signs signs = {0};
+    loss_look_beside(&signs, path);
+    const enum status status = ledger_check_with_signs(path, chain, &signs, finding, context, ret_checked);
+    return status == STATUS_OK && ret_checked->loss[0] != '\0' && (signs.seen & SIGN_RESTORED) == 0 ? STATUS_CORRUPT
+                                                                                                    : status;
 }

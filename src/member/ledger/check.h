@@ -15,6 +15,7 @@
 #define LEDGER_CHECK_H
 
 #include "base/bytes.h"
+#include "ledger/loss.h"
 
 /* One finding: the table, the row (its rowid, index, height or view) and what is wrong. The texts are valid during
  * the call. */
@@ -27,14 +28,19 @@ struct ledger_checked {
     uint64_t heights;
     uint64_t others; /* candidate blocks, votes, certificates, proofs */
     uint64_t findings;
+    char loss[LOSS_TEXT_BYTES]; /* why it lacks what its member has signed or acknowledged; empty if it is whole */
 };
 
 /* Reads the whole file and changes nothing. `chain` may be NULL: then the ledger's own is taken. STATUS_OK without
- * findings, STATUS_CORRUPT with any; each is handed to `finding` (which may be NULL). STATUS_NOT_FOUND: no such file.
+ * findings, STATUS_CORRUPT with any or with a loss that is not just a restore's; each is handed to `finding` (which may be NULL). STATUS_NOT_FOUND: no such file.
  * STATUS_LOCKED: a running member has it. STATUS_BUSY: a rewrite was interrupted, which ledger_open undoes.
  * STATUS_WRONG_CHAIN, STATUS_BAD_FORMAT, STATUS_VERSION, STATUS_IO.
  * `ret_checked` is filled in whenever STATUS_OK or STATUS_CORRUPT is returned. */
 enum status ledger_check(const char *path, const struct hash *chain, ledger_finding *finding, void *context,
                          struct ledger_checked *ret_checked) MUST_USE;
+/* The same for a copy, with the signs that were beside its source. A loss alone is no error here. */
+enum status ledger_check_with_signs(const char *path, const struct hash *chain, struct loss_signs *signs,
+                                    ledger_finding *finding, void *context,
+                                    struct ledger_checked *ret_checked) MUST_USE;
 
 #endif

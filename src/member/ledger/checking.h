@@ -45,5 +45,7 @@ bool checking_certificate(struct checking *checking, const char *table, uint64_t
 enum status checking_batches(struct checking *checking) MUST_USE;
 /* Leaves, nodes and heights. */
 enum status checking_log(struct checking *checking) MUST_USE;
+/* Adds the signs that the ledger and its redo log show, and judges all. */
+enum status checking_loss(struct checking *checking, struct loss_signs *signs) MUST_USE;
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "ledger/fold.h"
+#include "ledger/loss.h"
 #include "ledger/mend.h"
 #include "ledger/round.h"
 
@@ -189,12 +190,14 @@ enum status ledger_commit(struct ledger *ledger) {
 
 /* A new file's log is that of a ledger which is gone. */
 enum status commit_recover(struct ledger *ledger) {
+    struct loss_signs signs = {0};
+    char why[LOSS_TEXT_BYTES];
     TRY(database_is_lagging(ledger->database, &ledger->is_lagging));
     TRY(database_filing(ledger->database, &ledger->redo.filing));
     const enum status status = ledger->is_new ? STATUS_NOT_FOUND : redo_read(&ledger->redo, &ledger->unfiled);
     if (status == STATUS_IO || status == STATUS_NO_SPACE) return status;
-    if (status == STATUS_CORRUPT) mend_doubt(ledger, "its log is damaged, and its newest commits are lost");
-    if (status == STATUS_NOT_FOUND && ledger->is_lagging) mend_doubt(ledger, "its redo log is missing");
+    loss_look_at_redo(&signs, ledger->is_lagging, status);
+    if (loss_judge(&signs, why) != 0) mend_doubt(ledger, why);
     /* Loading the position may have mended rows. Those writes come first, as they are not in the log. */
     pending_move(&ledger->unfiled, &ledger->pending);
     pending_move(&ledger->pending, &ledger->unfiled);

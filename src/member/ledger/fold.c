@@ -2,15 +2,20 @@
  * durable in the WAL, and the next commit tries again. */
 #include "ledger/fold.h"
 
+#include <fcntl.h>
 #include <limits.h>
-#include <sys/file.h>
 
 #include "disk/gather.h"
 #include "ledger/database.h"
 
-bool fold_keep_copies_away(struct ledger *ledger) { return flock(ledger->file, LOCK_EX | LOCK_NB) == 0; }
+/* NFS turns an flock into a lock on all bytes, which SQLite's own, at 1 GiB, would conflict with. So this one is on the first byte. */
+bool fold_lock(int file, short type) {
+    return fcntl(file, F_OFD_SETLK, &(struct flock){.l_type = type, .l_whence = SEEK_SET, .l_len = 1}) == 0;
+}
 
-void fold_allow_copies(struct ledger *ledger) { (void)flock(ledger->file, LOCK_UN); }
+bool fold_keep_copies_away(struct ledger *ledger) { return fold_lock(ledger->file, F_WRLCK); }
+
+void fold_allow_copies(struct ledger *ledger) { (void)fold_lock(ledger->file, F_UNLCK); }
 
 static enum status fold_now(struct ledger *ledger, int mode) {
     return database_status(ledger->database, sqlite3_wal_checkpoint_v2(ledger->database, "main", mode, NULL, NULL));

@@ -20,6 +20,8 @@ enum {
 /* fold_attend enables automatic folding under the lock; fold_neglect disables it. */
 void fold_attend(struct ledger *ledger);
 void fold_neglect(struct ledger *ledger);
+/* Takes that lock on a ledger's file, as F_RDLCK or F_WRLCK, or gives it up with F_UNLCK. It never waits, and sets errno if it fails. */
+bool fold_lock(int file, short type);
 /* Locks out backups until fold_allow_copies. False if one is running. */
 bool fold_keep_copies_away(struct ledger *ledger);
 void fold_allow_copies(struct ledger *ledger);

@@ -56,7 +56,7 @@ static enum status create_file(const char *path, const struct detail *detail) {
 
 /* The descriptor for the backup lock. Closing it would drop SQLite's locks, so it must outlive the connection. */
 static enum status open_lock(struct ledger *ledger, const char *path, const struct detail *detail) {
-    ledger->file = open(path, O_RDONLY | O_CLOEXEC);
+    ledger->file = open(path, O_RDWR | O_CLOEXEC);
     return ledger->file >= 0 ? STATUS_OK : ledger_explain_errno(detail, "opening the ledger", errno);
 }
 
@@ -290,14 +290,13 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
     return status;
 }
 
-/* A log that was copied while it grew can have a gap after its durable records, so that raises no doubt. */
+/* A doubt is stored, and the check of the copy finds it. */
 static enum status ledger_file_connected(struct ledger *ledger, const struct detail *detail) {
     gather_skip_syncs(ledger->database, true);
     TRY(ledger_recognize_file(ledger, detail));
     TRY(detail_explain(detail, database_owner(ledger->database, &ledger->chain, &ledger->member),
                        "reading the ledger's meta table", ""));
     TRY(ledger_load(ledger, detail));
-    ledger->owes_doubt = false;
     const enum status status = commit_settle(ledger);
     return detail_explain(detail, status, "filing the redo log", ledger->error);
 }

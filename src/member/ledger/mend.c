@@ -68,19 +68,21 @@ enum status mend_store_doubt(struct ledger *ledger) {
     return status;
 }
 
-static void read_doubt(struct ledger *ledger) {
+bool mend_read_doubt(sqlite3 *database, char *ret_text, size_t capacity) {
     static const char TEXT[] = "SELECT value FROM meta WHERE key = 'doubt'";
     sqlite3_stmt *statement = NULL;
-    if (sqlite3_prepare_v2(ledger->database, TEXT, -1, &statement, NULL) != SQLITE_OK) return;
-    if (database_row(statement) == STATUS_OK) {
+    if (sqlite3_prepare_v2(database, TEXT, -1, &statement, NULL) != SQLITE_OK) return false;
+    const bool is_stored = database_row(statement) == STATUS_OK;
+    if (is_stored) {
         const char *text = (const char *)sqlite3_column_text(statement, 0);
-        ledger_raise_doubt(ledger, text != NULL && text[0] != '\0' ? text : "it was in doubt before");
+        (void)snprintf(ret_text, capacity, "%s", text != NULL && text[0] != '\0' ? text : "it was in doubt before");
     }
     (void)sqlite3_finalize(statement);
+    return is_stored;
 }
 
 /* If the filing fails, this run knows of the doubt, and the next would rediscover it. */
 void mend_finish(struct ledger *ledger) {
-    read_doubt(ledger);
+    if (ledger->doubt[0] == '\0') (void)mend_read_doubt(ledger->database, ledger->doubt, sizeof ledger->doubt);
     if (commit_settle(ledger) != STATUS_OK) mend_in_place(ledger, ledger->redo.path);
 }

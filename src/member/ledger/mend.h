@@ -7,6 +7,10 @@
 #ifndef LEDGER_MEND_H
 #define LEDGER_MEND_H
 
+#include <sqlite3.h>
+#include <stdbool.h>
+#include <stddef.h>
+
 #include "base/status.h"
 
 struct ledger;
@@ -17,6 +21,8 @@ void mend_log(struct ledger *ledger, const char *path);
 void mend_doubt(struct ledger *ledger, const char *text);
 /* Within a filing. */
 enum status mend_store_doubt(struct ledger *ledger) MUST_USE;
+/* False if none is stored. */
+bool mend_read_doubt(sqlite3 *database, char *ret_text, size_t capacity);
 /* Once the redo log is applied: loads a stored doubt, and files that log. */
 void mend_finish(struct ledger *ledger);
 

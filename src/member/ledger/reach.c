@@ -25,16 +25,14 @@ void ledger_reach_executed(struct ledger_reach *reach, uint64_t epoch, uint64_t 
     reach_note_vote(reach, epoch, view, ALL_VOTES);
 }
 
-static enum status load_votes(struct ledger *ledger) {
+static enum status load_votes(sqlite3 *database, struct ledger_reach *reach) {
     static const char TEXT[] = "SELECT epoch, view, kind FROM vote";
     sqlite3_stmt *statement = NULL;
-    enum status status =
-        database_status(ledger->database, sqlite3_prepare_v2(ledger->database, TEXT, -1, &statement, NULL));
+    enum status status = database_status(database, sqlite3_prepare_v2(database, TEXT, -1, &statement, NULL));
     while (status == STATUS_OK && (status = database_row(statement)) == STATUS_OK) {
         uint64_t kind = column_number(statement, 2);
         if (kind >= VOTE_NOTARIZE && kind <= VOTE_FINALIZE)
-            reach_note_vote(&ledger->now.reach, column_number(statement, 0), column_number(statement, 1),
-                            UINT32_C(1) << kind);
+            reach_note_vote(reach, column_number(statement, 0), column_number(statement, 1), UINT32_C(1) << kind);
     }
     (void)sqlite3_finalize(statement);
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
@@ -55,26 +53,30 @@ static enum status reach_load_block(struct ledger *ledger) {
 }
 
 /* Executed batches are indexed by lane; the others are few. */
-static enum status load_lane(struct ledger *ledger) {
+static enum status load_lane(sqlite3 *database, uint64_t member, struct ledger_reach *reach) {
     static const char TEXT[] =
         "SELECT max(seq) FROM batch INDEXED BY batch_lane WHERE member = ?1 AND height IS NOT NULL "
         "UNION ALL "
         "SELECT max(seq) FROM batch INDEXED BY batch_pending WHERE member = ?1 AND height IS NULL";
     sqlite3_stmt *statement = NULL;
-    TRY(database_status(ledger->database, sqlite3_prepare_v2(ledger->database, TEXT, -1, &statement, NULL)));
+    TRY(database_status(database, sqlite3_prepare_v2(database, TEXT, -1, &statement, NULL)));
     enum status status;
-    database_bind_number(statement, 1, ledger->member);
+    database_bind_number(statement, 1, member);
     while ((status = database_row(statement)) == STATUS_OK)
-        reach_batch(&ledger->now.reach, column_number(statement, 0)); /* 0 for NULL: there is none */
+        reach_batch(reach, column_number(statement, 0)); /* 0 for NULL: there is none */
     (void)sqlite3_finalize(statement);
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
+enum status reach_read_own(sqlite3 *database, uint64_t member, struct ledger_reach *reach) {
+    TRY(load_votes(database, reach));
+    return load_lane(database, member, reach);
+}
+
 enum status reach_load(struct ledger *ledger) {
     ledger->now.reach = (struct ledger_reach){0};
-    TRY(load_votes(ledger));
-    TRY(reach_load_block(ledger));
-    return load_lane(ledger);
+    TRY(reach_read_own(ledger->database, ledger->member, &ledger->now.reach));
+    return reach_load_block(ledger);
 }
 
 void ledger_reach(const struct ledger *ledger, struct ledger_reach *ret_reach) {

@@ -22,10 +22,12 @@ static void files_stamp(struct sha256 *stamp, const struct stat *about) {
     sha256_add(stamp, fields, sizeof fields);
 }
 
-static void files_say(char trouble[FILE_WATCH_SENTENCE_BYTES], const char *what, const char *remedy) {
+static void files_say(char trouble[FILE_WATCH_SENTENCE_BYTES], const char *name, const char *what,
+                      const char *remedy) {
+    const char *unless = member_file_is(name, FILE_LOCAL) ? ". No backup has it, so " : ". Without a backup, ";
     if (trouble[0] != '\0') return;
-    (void)snprintf(trouble, FILE_WATCH_SENTENCE_BYTES, "%.240s%s%.120s", what,
-                   remedy != NULL ? ". Without a backup, " : "", remedy != NULL ? remedy : "");
+    (void)snprintf(trouble, FILE_WATCH_SENTENCE_BYTES, "%.240s%s%.120s", what, remedy != NULL ? unless : "",
+                   remedy != NULL ? remedy : "");
 }
 
 /* Anybody may read the causes, so they quote neither a path nor a file. */
@@ -36,7 +38,7 @@ static void files_on_found(void *trouble, const struct directory_finding *findin
                    strncmp(finding->name, "tls", strlen("tls")) != 0 ? ""
                    : strchr(finding->name, '.') != NULL              ? " or its key"
                                                                      : ".crt or its key");
-    files_say(trouble, what, finding->remedy);
+    files_say(trouble, finding->name, what, finding->remedy);
 }
 
 /* Names the first watched file that is gone, or has lost its bytes. `ret_stamp` changes when a check could find something else. */
@@ -57,7 +59,7 @@ static void files_find_loss(struct node *node, char trouble[FILE_WATCH_SENTENCE_
         if (found >= *seen) continue;
         (void)snprintf(what, sizeof what, "the file %s has %s while it was running", row->name,
                        is_there ? "been emptied" : "vanished from its directory");
-        files_say(trouble, what, row->remedy);
+        files_say(trouble, row->name, what, row->remedy);
     }
     sha256_end(&stamp, ret_stamp);
 }

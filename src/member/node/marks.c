@@ -3,13 +3,14 @@
  * Two of them hold a key in hex, and apply only to that key. Invariant: a marker is durable before anything that
  * depends on it is signed; an unreadable one counts as set. */
 #include <fcntl.h>
-#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "home/directory.h"
 #include "home/keys.h"
+#include "ledger/loss.h"
 #include "node/state.h"
 
 enum { MARK_BYTES_MAX = 256 };
@@ -101,34 +102,29 @@ static struct ledger_reach reach_of(const struct node *node) {
     return reach;
 }
 
-/* Whether the ledger is behind the previous run's witness for this key. */
-static bool marks_ledger_is_behind(const struct node *node, const struct witness_record *kept) {
+/* The witness applies only to the key that it names. */
+static void marks_compare_witness(const struct node *node, struct loss_signs *signs) {
+    const struct witness_record *kept = &signs->witness;
     struct ledger_reach reach = reach_of(node);
-    bool is_ours =
-        hash_equal(&kept->chain, &node->config->chain) && memcmp(kept->key, node_own_key(node), KEY_BYTES) == 0;
     /* The newest view may be that of the damaged block. The start after the repair compares the votes. */
     if (node->mending->height > 0) ledger_reach_executed(&reach, kept->reach.epoch, kept->reach.view);
-    if (!is_ours || ledger_reach_covers(&reach, &kept->reach)) return false;
-    node_log(LOG_WARNING,
-             "part of the ledger is lost, or it is an older copy: it ends at height %" PRIu64 ", view %" PRIu64
-             " and own batch %" PRIu64 ", but this member had reached height %" PRIu64 ", view %" PRIu64
-             " and batch %" PRIu64,
-             reach.height, reach.view, reach.seq, kept->reach.height, kept->reach.view, kept->reach.seq);
-    return true;
+    if (memcmp(kept->key, node_own_key(node), KEY_BYTES) == 0) loss_compare(signs, &node->config->chain, &reach);
 }
 
-/* `read` is the status of reading `kept`. Earlier releases wrote no witness, so a missing one raises no doubt. */
-static bool is_in_doubt(const struct node *node, enum status read, const struct witness_record *kept) {
-    const char *doubt = ledger_doubt(node->ledger);
-    if (doubt[0] != '\0') {
-        node_log(LOG_WARNING, "part of the ledger may be lost: %s", doubt);
-        return true;
-    }
-    if (read == STATUS_OK) return marks_ledger_is_behind(node, kept);
-    if (read == STATUS_NOT_FOUND) return false;
-    node_log(LOG_WARNING, "part of the ledger may be lost: can't check, because the file %s is unreadable",
-             WITNESS_FILE);
-    return true;
+/* Opening the ledger has turned the signs of its redo log into a doubt. */
+static bool marks_show_loss(struct node *node, bool recover, struct loss_signs *signs) {
+    char why[LOSS_TEXT_BYTES];
+    (void)snprintf(signs->doubt, sizeof signs->doubt, "%s", ledger_doubt(node->ledger));
+    if (signs->doubt[0] != '\0') signs->seen |= SIGN_DOUBT;
+    if (key_mark_exists(node, FORGETFUL_FILE) || recover) signs->seen |= SIGN_FORGETFUL;
+    if (mark_exists(node, STARTED_FILE)) signs->seen |= SIGN_STARTED;
+    if (ledger_is_new(node->ledger)) signs->seen |= SIGN_NEW;
+    loss_look_at_witness(signs, node->config->directory);
+    marks_compare_witness(node, signs);
+    const unsigned loss = loss_judge(signs, why);
+    const bool is_known_to_owner = (loss & (SIGN_FORGETFUL | SIGN_NEW)) != 0;
+    if (loss != 0 && !is_known_to_owner) node_log(LOG_WARNING, LOSS_SAID "%s", why);
+    return loss != 0;
 }
 
 static void begin_witness(struct node *node, uint64_t count) {
@@ -153,11 +149,9 @@ void node_note_reach(struct node *node) {
 
 /* The markers are made durable before the evidence for them is cleared. */
 enum status node_look_for_amnesia(struct node *node, bool recover, enum replica_memory *ret_memory) {
-    struct witness_record kept = {0};
-    enum status read = witness_read(node->config->directory, &kept);
-    bool lost = ledger_is_new(node->ledger) && mark_exists(node, STARTED_FILE);
+    struct loss_signs signs = {0};
     bool lane_closed = key_mark_exists(node, LANE_CLOSED_FILE);
-    node->forgetful = key_mark_exists(node, FORGETFUL_FILE) || recover || lost || is_in_doubt(node, read, &kept);
+    node->forgetful = marks_show_loss(node, recover, &signs);
     TRY(bridge_look_for_amnesia(node->bridge, mark_exists(node, STARTED_FILE), recover));
     TRY(leave_mark(node, STARTED_FILE, "this member has signed; its ledger must not be lost\n"));
     marks_date_memory(node, false);
@@ -165,7 +159,7 @@ enum status node_look_for_amnesia(struct node *node, bool recover, enum replica_
     if (*ret_memory != MEMORY_WHOLE) TRY(leave_amnesia_marks(node));
     ledger_settle_doubt(node->ledger);
     if (node->mending->height > 0) *ret_memory = MEMORY_UNREAD;
-    if (*ret_memory != MEMORY_UNREAD) begin_witness(node, kept.count + 1);
+    if (*ret_memory != MEMORY_UNREAD) begin_witness(node, signs.witness.count + 1);
     return STATUS_OK;
 }
 

@@ -8,17 +8,12 @@ node_commitment_lib = static_library('node_commitment', 'commitment.c', include_
   dependencies: [base_dep, crypto_dep, wire_dep])
 node_commitment_dep = declare_dependency(link_with: node_commitment_lib, include_directories: wing_includes,
   dependencies: [base_dep, crypto_dep, wire_dep])
-# And the witness: it needs a directory and what a ledger says.
-node_witness_lib = static_library('node_witness', 'witness.c', include_directories: wing_includes,
-  dependencies: [home_dep, crypto_dep, ledger_dep])
-node_witness_dep = declare_dependency(link_with: node_witness_lib, include_directories: wing_includes,
-  dependencies: [home_dep, crypto_dep, ledger_dep])
 node_lib = static_library('node', 'address_book.c', 'gossip.c', 'peer_info.c', 'announce.c', 'arrival.c', 'carried.c', 'certificate.c', 'clock.c', 'handovers.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'notify.c', 'old_key.c', 'salts.c', 'signing_record.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'trace.c',
   'allow_upkeep.c', 'authority.c', 'tls_renewal.c',
   'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/muting.c',
   'cometbft/state_sync.c', 'cometbft/validators.c',
   c_args: version_argument,
-  include_directories: wing_includes, dependencies: [home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv],
+  include_directories: wing_includes, dependencies: [home_dep, node_commitment_dep, node_turn_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv],
   override_options: seldom_run)
 node_dep = declare_dependency(link_with: node_lib, include_directories: wing_includes,
-  dependencies: [abci_dep, home_dep, node_commitment_dep, node_turn_dep, node_witness_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv])
+  dependencies: [abci_dep, home_dep, node_commitment_dep, node_turn_dep, ledger_dep, transport_dep, http_dep, recovery_dep, replica_dep, verifier_dep, publish_dep, libuv])

@@ -14,6 +14,7 @@
 #include "ledger/ledger.h"
 #include "ledger/lost.h"
 #include "ledger/snapshot.h"
+#include "ledger/witness.h"
 #include "node/address_book.h"
 #include "node/allow_upkeep.h"
 #include "node/announce.h"
@@ -21,7 +22,6 @@
 #include "node/list_copies.h"
 #include "node/notify.h"
 #include "node/turn.h"
-#include "node/witness.h"
 #include "recovery/backup_note.h"
 #include "replica/certificate.h"
 #include "transport/transport.h"
@@ -257,7 +257,7 @@ void node_gossip_close(struct node *node);
 void node_gossip_take(struct node *node, uint32_t from, struct slice message);
 
 /* marks.c: detects amnesia: the ledger is missing although the member has run, its WAL is damaged, it is behind the
- * witness (node/witness.h), `recover` is set, or an earlier recovery is unfinished. The markers are durable on
+ * witness (ledger/witness.h), `recover` is set, or an earlier recovery is unfinished. The markers are durable on
  * return. */
 enum status node_look_for_amnesia(struct node *node, bool recover, enum replica_memory *ret_memory) MUST_USE;
 /* Records amnesia detected by the replica. Call before sending anything it signed. */

@@ -1,7 +1,7 @@
 /* It takes every file that is not known to be needless, so a file that a later release adds is in the backup by itself. What it
  * can't take, it names, now and at the restore.
  *
- * Invariants: the ledger is copied first, so no other file is older than it. FILE is whole or absent. No token in it commands the member. */
+ * Invariants: the ledger is copied first, so no other file is older than it. FILE is complete or absent. No token in it commands the member. */
 #include "recovery/backup_all.h"
 
 #include <dirent.h>
@@ -53,6 +53,7 @@ struct backup_all {
     char named_as[CONFIG_PATH_BYTES];
     struct archive_manifest manifest;
     struct ledger_copied copied;
+    uint64_t earlier_height; /* of the last complete backup, before this one began */
     uint64_t settings_bytes;
     uint64_t bytes; /* of the archive */
     uint32_t count;
@@ -133,7 +134,8 @@ static const char *backup_all_judge(const struct backup_all *all, const struct a
         return all->settings_bytes + entry->bytes > ARCHIVE_SETTINGS_BYTES_MAX ? "too large" : NULL;
     bool is_database =
         pread(file, begins, sizeof begins, 0) == (ssize_t)sizeof begins && memcmp(begins, sqlite, sizeof begins) == 0;
-    return is_database && about->st_nlink > 0 ? "a database that the member does not use" : NULL;
+    return is_database && !member_file_is(entry->name, FILE_DATABASE) ? "a database that the member does not use"
+                                                                      : NULL;
 }
 
 /* Takes over `file`, which is -1 if `path` could not be opened. */
@@ -149,9 +151,9 @@ static enum status backup_all_take(struct backup_all *all, enum archive_folder f
     (void)fstat(file, &about);
     entry.bytes = (uint64_t)about.st_size;
     entry.is_public = (about.st_mode & S_IROTH) != 0;
+    (void)snprintf(entry.name, sizeof entry.name, "%s", name);
     const char *why = archive_name_valid(name) ? backup_all_judge(all, &entry, file, &about) : "its name is unusual";
     if (why == NULL && all->count < ARCHIVE_FILES_MAX) {
-        memcpy(entry.name, name, strlen(name));
         all->settings_bytes += folder != ARCHIVE_MEMBER ? entry.bytes : 0;
         all->entries[all->count] = entry;
         all->files[all->count++] = file;
@@ -169,8 +171,22 @@ static enum status backup_all_take(struct backup_all *all, enum archive_folder f
 
 static enum status backup_all_take_copy(struct backup_all *all, const char *name, const char *copy) {
     int file = open(copy, O_RDONLY | O_CLOEXEC);
-    if (file < 0 || unlink(copy) != 0) return backup_all_fail(all, copy);
+    if (file < 0) return backup_all_fail(all, copy);
     return backup_all_take(all, ARCHIVE_MEMBER, name, copy, file);
+}
+
+/* A member that has recovered may still be catching up, which only the note of its last complete backup shows. */
+static void backup_all_judge_ledger(struct backup_all *all, const char *source) {
+    struct config_detail damage;
+    if (all->copied.checked.loss[0] != '\0')
+        config_detail_set(&damage, "%s: " LOSS_SAID "%s", source, all->copied.checked.loss);
+    else if (all->copied.height < all->earlier_height)
+        config_detail_set(&damage,
+                          "%s: it ends at height %" PRIu64 ", but the last complete backup has height %" PRIu64,
+                          source, all->copied.height, all->earlier_height);
+    else
+        return;
+    backup_all_append(all->manifest.damage, damage.text);
 }
 
 /* Without a configuration that can be read, the ledger is checked against its own genesis. */
@@ -185,8 +201,10 @@ static enum status backup_all_take_ledger(struct backup_all *all) {
                                             .path = copy,
                                             .chain = has_config ? &all->config.chain : NULL,
                                             .member = has_config ? all->config.member : MEMBERS_MAX,
-                                            .is_temporary = true}};
+                                            .is_temporary = true,
+                                            .allows_loss = true}};
     enum status status = checked_copy_run(&copying, &all->copied, all->detail);
+    if (status == STATUS_OK) backup_all_judge_ledger(all, source);
     if (status == STATUS_OK) return backup_all_take_copy(all, LEDGER_FILE, copy);
     if (status != STATUS_CORRUPT && status != STATUS_BAD_FORMAT && status != STATUS_WRONG_CHAIN &&
         status != STATUS_NOT_FOUND)
@@ -361,7 +379,7 @@ static bool backup_all_is_complete(const struct backup_all *all) {
     return json_array_size(all->manifest.damage) == 0;
 }
 
-/* Unlike rename, link never replaces an existing file. */
+/* Only a complete backup gets the name that was asked for. */
 static enum status backup_all_save(struct backup_all *all) {
     char draft[BACKUP_ALL_PATH_BYTES];
     const uint32_t keep = all->plan->keep;
@@ -375,20 +393,26 @@ static enum status backup_all_save(struct backup_all *all) {
         (void)close(file);
     TRY(status);
     if (keep > 0 && backup_all_is_complete(all)) return backup_series_add(all->path, draft, keep, all->detail);
-    if (keep > 0) (void)snprintf(all->named_as, sizeof all->named_as, "%s" BACKUP_INCOMPLETE_ENDING, all->path);
-    bool is_named = (keep > 0 ? rename(draft, all->named_as) : link(draft, all->named_as)) == 0;
+    if (!backup_all_is_complete(all))
+        (void)snprintf(all->named_as, sizeof all->named_as, "%s" BACKUP_INCOMPLETE_ENDING, all->path);
+    bool is_named = keep > 0 ? rename(draft, all->named_as) == 0 : file_rename_new(draft, all->named_as);
+    if (!is_named && errno == EEXIST && !backup_all_is_complete(all))
+        return config_refuse(all->detail, STATUS_CONFLICT,
+                             "no backup was made, since %s exists, and this one would be incomplete too: %s",
+                             all->named_as, json_string_value(json_array_get(all->manifest.damage, 0)));
     return is_named && file_sync_name(all->path) == STATUS_OK ? STATUS_OK : backup_all_fail(all, all->named_as);
 }
 
-/* It goes by the open folder, since the one above may be another user's, who could put a link in its place. A stage that is not
- * this user's, or that another run holds, stays. */
-static void backup_all_clear_stage(const char *stage) {
+/* It goes by the open folder, since the one above may be another user's, who could put a link in its place. Another run's stage stays
+ * if it is held or not this user's. This run's may seem another's, on a file system that has no owners. */
+static void backup_all_clear_stage(const char *stage, bool is_own) {
     struct stat about;
     int folder = open(stage, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     if (folder < 0) return;
     DIR *listing = fdopendir(folder);
     CHECK(listing != NULL);
-    if (fstat(folder, &about) == 0 && about.st_uid == owner_user() && flock(folder, LOCK_EX | LOCK_NB) == 0) {
+    if (fstat(folder, &about) == 0 && (is_own || about.st_uid == owner_user()) &&
+        flock(folder, LOCK_EX | LOCK_NB) == 0) {
         for (const struct dirent *entry; (entry = readdir(listing)) != NULL;)
             (void)unlinkat(folder, entry->d_name, 0);
         (void)rmdir(stage);
@@ -402,7 +426,7 @@ static void backup_all_clear_stages(const char *beside) {
     glob_t found = {0};
     (void)snprintf(pattern, sizeof pattern, "%s" BACKUP_ALL_STAGE "??????", beside);
     if (strpbrk(beside, "*?[\\") == NULL) (void)glob(pattern, 0, NULL, &found);
-    for (size_t i = 0; i < found.gl_pathc; i++) backup_all_clear_stage(found.gl_pathv[i]);
+    for (size_t i = 0; i < found.gl_pathc; i++) backup_all_clear_stage(found.gl_pathv[i], false);
     globfree(&found);
 }
 
@@ -431,7 +455,8 @@ static enum status backup_all_make(struct backup_all *all, const char *beside) {
                              : backup_all_fail(all, all->stage);
     if (status == STATUS_OK) status = all->plan->stream < 0 ? backup_all_save(all) : backup_all_send(all);
     directory_release(hold);
-    backup_all_clear_stage(all->stage);
+    for (uint32_t i = 0; i < all->count; i++) (void)close(all->files[i]); /* NFS can't remove an open file */
+    backup_all_clear_stage(all->stage, true);
     return status;
 }
 
@@ -447,9 +472,11 @@ static enum status backup_all_work(struct backup_all *all) {
         &(struct directory_check){all->plan->directory, DIRECTORY_FOR_BACKUP, backup_all_on_found, all},
         &all->config);
     all->manifest.chain = all->config.chain;
+    all->earlier_height = backup_note_height(all->plan->directory, &all->config.chain);
     backup_all_locate(all);
     TRY((enum status)OWNER_CALL(beside, backup_all_make(all, beside)));
-    if (backup_all_is_complete(all)) backup_note_leave(&all->config, all->copied.height, all->trusted);
+    if (backup_all_is_complete(all))
+        backup_note_leave(&all->config, all->copied.height, all->trusted, all->plan->stream < 0 ? all->path : NULL);
     return STATUS_OK;
 }
 
@@ -468,7 +495,6 @@ enum status backup_all_run(const struct backup_plan *plan, struct backup_made *r
     interrupt_catch();
     enum status status = backup_all_work(all);
     (void)umask(mask);
-    for (uint32_t i = 0; i < all->count; i++) (void)close(all->files[i]);
     if (status == STATUS_OK) {
         *ret_made = (struct backup_made){
             .manifest = all->manifest, .height = all->copied.height, .bytes = all->bytes, .count = all->count};

@@ -1,5 +1,6 @@
 #include "recovery/backup_note.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -73,13 +74,15 @@ static json_t *backup_note_list_files(const struct node_config *config) {
     return files;
 }
 
-void backup_note_leave(const struct node_config *config, uint64_t height, json_t *trusted) {
+void backup_note_leave(const struct node_config *config, uint64_t height, json_t *trusted, const char *file) {
     char path[CONFIG_RESOLVED_BYTES], chain[2 * HASH_BYTES + 1];
+    char whole[PATH_MAX];
     struct config_detail ignored;
+    const bool is_found = file != NULL && OWNER_CALL(file, realpath(file, whole) != NULL);
     bytes_to_hex(config->chain.bytes, HASH_BYTES, chain);
-    json_t *note =
-        json_pack("{s:i, s:s, s:I, s:O?, s:o}", BACKUP_NOTE_MARK, BACKUP_NOTE_VERSION, "chain", chain, "height",
-                  (json_int_t)height, "trusted", trusted, "files", backup_note_list_files(config));
+    json_t *note = json_pack("{s:i, s:s, s:I, s:O?, s:o, s:o*}", BACKUP_NOTE_MARK, BACKUP_NOTE_VERSION, "chain",
+                             chain, "height", (json_int_t)height, "trusted", trusted, "files",
+                             backup_note_list_files(config), "file", is_found ? json_string(whole) : NULL);
     char *text = json_dumps(note, JSON_COMPACT);
     CHECK(text != NULL);
     config_file_resolve(config, BACKUP_NOTE_FILE, path);
@@ -101,6 +104,23 @@ json_t *backup_note_files(const char *directory) {
     json_t *note = backup_note_load(directory), *files = json_incref(json_object_get(note, "files"));
     json_decref(note);
     return files;
+}
+
+uint64_t backup_note_height(const char *directory, const struct hash *chain) {
+    char hex[2 * HASH_BYTES + 1];
+    json_t *note = backup_note_load(directory);
+    bytes_to_hex(chain->bytes, HASH_BYTES, hex);
+    const uint64_t height =
+        strcmp(reply_text(note, "chain", ""), hex) == 0 ? (uint64_t)reply_whole(note, "height") : 0;
+    json_decref(note);
+    return height;
+}
+
+bool backup_note_place(const char *directory, char ret_path[CONFIG_PATH_BYTES]) {
+    json_t *note = backup_note_load(directory);
+    (void)snprintf(ret_path, CONFIG_PATH_BYTES, "%s", reply_text(note, "file", ""));
+    json_decref(note);
+    return ret_path[0] != '\0';
 }
 
 /* A token that has expired anyway lets nobody in. */

@@ -1,15 +1,15 @@
 #include "recovery/backup_series.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "home/keys.h"
-
-struct backup_series_name {
-    char text[CONFIG_PATH_BYTES + 16];
-};
+#include "home/owner.h"
+#include "recovery/archive.h"
+#include "recovery/gzip_stream.h"
 
 /* At the age `keep`, the oldest waits for its end. */
 static struct backup_series_name backup_series_name(const char *path, uint32_t age, uint32_t keep) {
@@ -56,4 +56,26 @@ enum status backup_series_add(const char *path, const char *draft, uint32_t keep
     return config_refuse(ret_detail, error == ENOSPC || error == EDQUOT ? STATUS_DISK_FULL : STATUS_IO,
                          "no backup was made, and the earlier ones are kept: %s can't be replaced: %s", path,
                          strerror(error));
+}
+
+/* Takes over the file. */
+static bool backup_series_is_whole(int file) {
+    struct config_detail ignored;
+    struct archive archive = {.stream = gzip_stream_read(file), .path = "", .detail = &ignored};
+    const bool is_whole = archive_verify(&archive) == STATUS_OK && json_array_size(archive.manifest.damage) == 0;
+    archive_free(&archive);
+    (void)fclose(archive.stream);
+    return is_whole;
+}
+
+/* FILE itself is missing if a run was killed while it moved the others. */
+bool backup_series_find_whole(const char *path, struct backup_series_name *ret_name) {
+    for (uint32_t age = 0;; age++) {
+        struct stat about;
+        *ret_name = backup_series_name(path, age, UINT32_MAX);
+        const bool is_plain = OWNER_CALL(path, stat(ret_name->text, &about)) == 0 && S_ISREG(about.st_mode);
+        const int file = is_plain ? owner_open(ret_name->text, O_RDONLY | O_NONBLOCK | O_CLOEXEC) : -1;
+        if (file >= 0 && backup_series_is_whole(file)) return true;
+        if (!is_plain && age > 0) return false;
+    }
 }

@@ -13,4 +13,10 @@
 enum status backup_series_add(const char *path, const char *draft, uint32_t keep,
                               struct config_detail *ret_detail) MUST_USE;
 
+struct backup_series_name {
+    char text[CONFIG_PATH_BYTES + 16];
+};
+/* Finds the newest file of a series that is intact and complete, by reading it. A single backup is a series of one. */
+bool backup_series_find_whole(const char *path, struct backup_series_name *ret_name);
+
 #endif

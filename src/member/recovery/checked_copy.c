@@ -38,6 +38,8 @@ enum status checked_copy_run(struct checked_copy *copying, struct ledger_copied 
     enum status status = ledger_copy(&copying->copy, ret_copied, detail, sizeof detail);
     if (copying->meter != NULL) copying->meter(0, 0);
     if (status == STATUS_OK) return STATUS_OK;
+    if (status == STATUS_TRUNCATED && copying->way_out != NULL)
+        return config_refuse(ret_detail, status, "%s: %s; %s", copying->what, detail, copying->way_out);
     if (checked_copy_is_archive(copying->copy.source))
         return config_refuse(
             ret_detail, STATUS_BAD_FORMAT,

@@ -12,6 +12,7 @@ typedef void checked_copy_meter(uint64_t done_bytes, uint64_t total_bytes);
 struct checked_copy {
     const char *what;          /* the file that a refusal names first */
     struct ledger_copy copy;   /* source, path, chain and member; the rest is filled in here */
+    const char *way_out;       /* what the refusal of a ledger that is not whole advises; may be NULL */
     checked_copy_meter *meter; /* may be NULL */
     /* As in ledger/backup.h; may be NULL. */
     enum status (*ready)(void *context);

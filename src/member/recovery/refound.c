@@ -62,10 +62,13 @@ static enum status copy_open(struct refounding *refounding, const char *source, 
     char detail[DETAIL_BYTES];
     struct ledger_copied copied;
     refound_path_of(refounding, "ledger.part", ret_copy->path);
-    struct checked_copy copying = {
-        .what = source,
-        .meter = refounding->plan->meter,
-        .copy = {.source = source, .path = ret_copy->path, .chain = &refounding->chain, .member = member}};
+    struct checked_copy copying = {.what = source,
+                                   .meter = refounding->plan->meter,
+                                   .copy = {.source = source,
+                                            .path = ret_copy->path,
+                                            .chain = &refounding->chain,
+                                            .member = member,
+                                            .allows_loss = true}};
     TRY(checked_copy_run(&copying, &copied, refounding->detail));
     ret_copy->member = copied.member;
     enum status status =

@@ -10,7 +10,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -20,6 +19,7 @@
 #include "base/prng.h"
 #include "files.h"
 #include "ledger/database.h"
+#include "ledger/fold.h"
 
 enum { COPIES = 25, FLIPS = 150, DETAIL_BYTES = 512 };
 
@@ -171,7 +171,7 @@ static void somebody_writes_all_the_time_then_each_copy_is_one_state(void **stat
 static int hold_shared(const char *path) {
     int file = open(path, O_RDONLY | O_CLOEXEC);
     assert_true(file >= 0);
-    assert_int_equal(flock(file, LOCK_SH | LOCK_NB), 0);
+    assert_true(fold_lock(file, F_RDLCK));
     return file;
 }
 

@@ -6,7 +6,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -15,6 +14,7 @@
 #include "bench.h"
 #include "ledger/check.h"
 #include "ledger/database.h"
+#include "ledger/fold.h"
 
 enum { BATCHES = 40, TEXT_BYTES = 64 };
 
@@ -208,7 +208,7 @@ static void copy_under_way_then_refused_and_nothing_is_erased(void **state) {
     struct ledger_erasure erasure = erasure_of(2, "first", 0);
     struct ledger_erased erased;
     int file = open(bench->path, O_RDONLY | O_CLOEXEC);
-    assert_int_equal(flock(file, LOCK_SH | LOCK_NB), 0);
+    assert_true(fold_lock(file, F_RDLCK));
     assert_int_equal(ledger_erase(bench->ledger, &erasure, &erased), STATUS_LOCKED);
     assert_true(on_disk(bench, 0, 2));
     (void)close(file);

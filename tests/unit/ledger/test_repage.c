@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
-#include <sys/file.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -15,6 +14,7 @@
 #include "bench.h"
 #include "ledger/backup.h"
 #include "ledger/database.h"
+#include "ledger/fold.h"
 
 enum repage_test_fault { REPAGE_TEST_KILL, REPAGE_TEST_NO_ROOM, REPAGE_TEST_BAD_DISK, REPAGE_TEST_FAULTS };
 enum { REPAGE_TEST_OLD_BYTES = 1024, REPAGE_TEST_WAS_HIT = 7, REPAGE_TEST_WENT_ON = 8 };
@@ -151,7 +151,7 @@ static void rewritten_then_still_locked(void **state) {
 static void copied_or_in_doubt_or_large_then_left_as_it_is(void **state) {
     struct ledger_bench *bench = *state;
     int copy = open(bench->path, O_RDONLY | O_CLOEXEC);
-    assert_int_equal(flock(copy, LOCK_SH | LOCK_NB), 0);
+    assert_true(fold_lock(copy, F_RDLCK));
     repage_test_expect(bench, false, REPAGE_TEST_OLD_BYTES);
     assert_int_equal(close(copy), 0);
     ledger_raise_doubt(bench->ledger, "of a test");

@@ -11,7 +11,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -24,6 +23,7 @@
 #include "ledger/backup.h"
 #include "ledger/database.h"
 #include "ledger/erase.h"
+#include "ledger/fold.h"
 #include "ledger/pending.h"
 #include "ledger/snapshot.h"
 
@@ -303,7 +303,7 @@ static void pruning_removes_unused_segments_once_nobody_copies(void **state) {
     ledger_persist_snapshot(shelf.ledger, &(struct record_snapshot){.height = 2, .bytes = 1});
     shelf_commit(STATUS_OK);
     int copier = open(shelf.path, O_RDONLY | O_CLOEXEC);
-    assert_int_equal(flock(copier, LOCK_SH), 0);
+    assert_true(fold_lock(copier, F_RDLCK));
     ledger_prune(shelf.ledger, 2);
     shelf_commit(STATUS_OK);
     assert_true(shelf_segment_bytes(2) > 0);

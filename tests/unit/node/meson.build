@@ -9,9 +9,6 @@ test('node commitment',
 test('node turn',
   executable('test_node_turn', 'test_turn.c', dependencies: [node_turn_dep, ledger_dep, replica_dep, cmocka]),
   suite: 'node')
-test('node witness',
-  executable('test_node_witness', 'test_witness.c', dependencies: [node_witness_dep, cmocka]),
-  suite: 'node')
 test('node list_copies',
   executable('test_node_list_copies', 'test_list_copies.c', dependencies: [node_dep, cmocka],
     link_args: '-Wl,--wrap=uv_hrtime,--wrap=machine_find_topic,--wrap=machine_list_each,--wrap=machine_room'),

@@ -7,12 +7,13 @@
  * - Writeback starts within WITNESS_WRITEBACK_MS, and is durable with the disk's next sync. So a power loss costs the
  *   last few steps, which matters only if the WAL is also damaged in some other way.
  *
- * The file has two one-page slots, written alternately so that one is always intact. Fields are big-endian:
+ * The file has two one-page slots. One takes all records until its writeback starts, and then the other, so one is always at rest.
+ * Fields are big-endian:
  *     "credimus/witness/1" || chain (32) || key (32) || count (8) || epoch (8) || view (8) || votes (4) || seq (8) ||
  *     height (8) || SHA-256 of all that (32)
  * The valid slot with the higher count wins. It applies only to the key and chain that it names. */
-#ifndef NODE_WITNESS_H
-#define NODE_WITNESS_H
+#ifndef LEDGER_WITNESS_H
+#define LEDGER_WITNESS_H
 
 #include "base/bytes.h"
 #include "ledger/ledger.h"
@@ -32,6 +33,7 @@ struct witness_record {
 struct witness {
     int file; /* -1: none could be made */
     struct witness_record last;
+    unsigned place; /* of the next record */
 };
 
 /* Reads the previous run's record. STATUS_NOT_FOUND: no such file. STATUS_CORRUPT: unreadable or malformed. */
@@ -42,8 +44,8 @@ enum status witness_open(const char *directory, const struct witness_record *rec
                          struct witness *ret_witness) MUST_USE;
 /* Records the current reach; does nothing if it is unchanged. True if a record was written. */
 bool witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const struct ledger_reach *reach);
-/* Starts to write the newest record to the disk, without waiting for it. */
-void witness_write_back(const struct witness *witness);
+/* Starts to write the newest record to the disk, without waiting for it. Call it only after a record was written. */
+void witness_write_back(struct witness *witness);
 /* Synced. One that was never opened is ignored. */
 void witness_close(struct witness *witness);
 

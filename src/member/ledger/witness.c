@@ -1,4 +1,4 @@
-#include "node/witness.h"
+#include "ledger/witness.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -64,14 +64,17 @@ enum status witness_read(const char *directory, struct witness_record *ret_recor
     uint8_t bytes[PLACES * PLACE_BYTES];
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
-    size_t got = 0;
+    int file;
     bool is_found = false;
     TRY(config_path(directory, WITNESS_FILE, path, sizeof path));
-    enum status status = file_read(path, false, bytes, sizeof bytes, &got, &detail);
+    enum status status = file_open(path, false, &file, &detail);
     if (status != STATUS_OK) return status == STATUS_NOT_FOUND ? status : STATUS_CORRUPT;
+    (void)posix_fadvise(file, 0, 0, POSIX_FADV_RANDOM); /* reading ahead could put both slots into one folio */
+    const ssize_t got = pread(file, bytes, sizeof bytes, 0);
+    (void)close(file);
     for (size_t i = 0; i < PLACES; i++) {
         struct witness_record record;
-        if (got < i * PLACE_BYTES + RECORD_BYTES ||
+        if (got < (ssize_t)(i * PLACE_BYTES + RECORD_BYTES) ||
             witness_take_record(bytes + i * PLACE_BYTES, &record) != STATUS_OK)
             continue;
         if (!is_found || record.count > ret_record->count) *ret_record = record;
@@ -89,18 +92,17 @@ static enum status witness_replace_file(const char *path, const struct witness_r
     return file_replace(path, 0600, slice_of(bytes, sizeof bytes), &detail);
 }
 
+/* Linux caches a file in folios as large as the write that first fills them, and writes back whole folios. So the new file leaves the cache,
+ * and each slot comes back alone. */
 enum status witness_open(const char *directory, const struct witness_record *record, struct witness *ret_witness) {
     char path[CONFIG_PATH_BYTES];
-    struct witness witness = {.last = *record};
+    struct witness witness = {.last = *record, .place = (record->count + 1) % PLACES};
     TRY(config_path(directory, WITNESS_FILE, path, sizeof path));
     enum status status = witness_replace_file(path, record);
     witness.file = open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
+    (void)posix_fadvise(witness.file, 0, 0, POSIX_FADV_DONTNEED);
     *ret_witness = witness;
     return witness.file < 0 ? STATUS_IO : status;
-}
-
-static off_t witness_newest_place(const struct witness *witness) {
-    return (off_t)(witness->last.count % PLACES * PLACE_BYTES);
 }
 
 /* A failure just leaves an older witness, which is still true; the commit will detect a failing disk. */
@@ -108,7 +110,7 @@ static bool write_place(const struct witness *witness) {
     uint8_t bytes[RECORD_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
     witness_put_record(&writer, &witness->last);
-    return pwrite(witness->file, bytes, sizeof bytes, witness_newest_place(witness)) == (ssize_t)sizeof bytes;
+    return pwrite(witness->file, bytes, sizeof bytes, (off_t)witness->place * PLACE_BYTES) == (ssize_t)sizeof bytes;
 }
 
 bool witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const struct ledger_reach *reach) {
@@ -121,8 +123,9 @@ bool witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const s
     return write_place(witness);
 }
 
-void witness_write_back(const struct witness *witness) {
-    (void)sync_file_range(witness->file, witness_newest_place(witness), PLACE_BYTES, SYNC_FILE_RANGE_WRITE);
+void witness_write_back(struct witness *witness) {
+    (void)sync_file_range(witness->file, (off_t)witness->place * PLACE_BYTES, PLACE_BYTES, SYNC_FILE_RANGE_WRITE);
+    witness->place = (witness->place + 1) % PLACES;
 }
 
 void witness_close(struct witness *witness) {

@@ -1,4 +1,4 @@
-#include "node/witness.h"
+#include "ledger/witness.h"
 
 #include <fcntl.h>
 #include <setjmp.h>
@@ -194,6 +194,23 @@ static void writeback_covers_the_newest_record(void **state) {
     witness_close(&witness);
 }
 
+/* However many records come between two writebacks, they leave the other slot alone. */
+static void one_place_is_always_at_rest(void **state) {
+    (void)state;
+    uint8_t before[FILE_BYTES], after[FILE_BYTES];
+    struct witness witness = witness_test_begin(0, 0);
+    for (uint64_t step = 1; step < 20;) {
+        witness_test_read_file(before);
+        for (const uint64_t end = 2 * step; step < end; step++) witness_test_note(&witness, step);
+        witness_write_back(&witness);
+        witness_test_read_file(after);
+        const size_t other = PLACE_BYTES - (size_t)written_back_at;
+        assert_memory_equal(before + other, after + other, PLACE_BYTES);
+        witness_test_expect(step - 1);
+    }
+    witness_close(&witness);
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, witness_test_set_up, witness_test_tear_down)
 
 int main(void) {
@@ -206,6 +223,7 @@ int main(void) {
         CASE(both_places_damaged_or_missing_then_refused),
         CASE(another_key_with_the_same_reach_then_noted),
         CASE(writeback_covers_the_newest_record),
+        CASE(one_place_is_always_at_rest),
         CASE(no_place_for_a_file_then_refused_and_notes_are_no_harm),
     };
     return cmocka_run_group_tests_name("the witness", tests, NULL, NULL);
