@@ -30,7 +30,11 @@ ANSWER_BYTES_MAX = 64 << 20
 # A list has no bound but the state's budget, which a client can't know for sure. So it may take half of the memory.
 LIST_BYTES_MAX = max(256 << 20, os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGESIZE") // 2)
 # A member recognises a write that it has taken before, so a request can be repeated; but see Connection.once.
-RETRIES = urllib3.Retry(total=3, read=1, other=0, allowed_methods=None, backoff_factor=0.2, raise_on_status=False)
+RETRIES = urllib3.Retry(
+    total=3, read=1, other=0, allowed_methods=None, backoff_factor=0.2, respect_retry_after_header=False
+)
+BUSY_TRIES = 3  # after an answer with Retry-After
+PASSING = (HTTPStatus.REQUEST_TIMEOUT, HTTPStatus.TOO_MANY_REQUESTS)
 LAST_CHANCE_SECONDS = 0.5  # for a request whose caller has no time left
 WAIT_SECONDS_MAX = 20  # as a member has it
 TOKEN, TOKEN_FILE_BYTES_MAX = re.compile(r"[0-9a-fA-F]{64}"), 4096
@@ -100,6 +104,14 @@ def _fingerprint(served: Path) -> str:
     except (OSError, ValueError) as why:
         raise Unreachable(f"the member has not started with TLS: {why}") from why
     return hashlib.sha256(certificate).hexdigest()
+
+
+def _pause_asked(response: urllib3.BaseHTTPResponse) -> float:
+    """In seconds; infinite unless the answer asks for another try."""
+    if response.status in (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAILABLE):
+        with suppress(urllib3.exceptions.InvalidHeader, ValueError, OverflowError):
+            return max(float(RETRIES.parse_retry_after(response.headers.get("Retry-After", ""))), LAST_CHANCE_SECONDS)
+    return math.inf
 
 
 class _LoopbackConnection(urllib3.connection.HTTPConnection):
@@ -182,9 +194,23 @@ class Connection:
         headers: dict[str, str] | None = None,
         timeout: float | None = None,
     ) -> urllib3.BaseHTTPResponse:
-        """A successful response whose body has not been read yet."""
+        """A successful response whose body has not been read yet.
+
+        It waits as long as Retry-After says only within the timeout, and for a recovering member all that time."""
+        end, tries = time.monotonic() + (timeout or self.timeout), 0
+        while (response := self._request(path, query, body, headers, timeout)).status >= HTTPStatus.MULTIPLE_CHOICES:
+            failure, pause = self._failure(response), _pause_asked(response)
+            tries += not (isinstance(failure, Refused) and failure.problem.get("recovering"))
+            if not self._retries or tries > BUSY_TRIES or time.monotonic() + pause >= end:
+                raise failure
+            time.sleep(pause)
+        return response
+
+    def _request(
+        self, path: str, query: Fields, body: object, headers: dict[str, str] | None, timeout: float | None
+    ) -> urllib3.BaseHTTPResponse:
         try:
-            response = self._pool().request(
+            return self._pool().request(
                 "GET" if body is None else "POST",
                 f"{self.url}{path}?{urlencode(given(query))}".rstrip("?"),
                 body=body if body is None or isinstance(body, bytes) else msgspec.json.encode(body),
@@ -197,9 +223,6 @@ class Connection:
             )
         except urllib3.exceptions.HTTPError as why:
             raise Unreachable(f"no answer from {self.url}: {why.__cause__ or why}") from why
-        if response.status >= HTTPStatus.MULTIPLE_CHOICES:
-            raise self._failure(response)
-        return response
 
     def _pool(self) -> urllib3.PoolManager:
         fingerprint = _fingerprint(self._served) if self._served else ""
@@ -227,8 +250,15 @@ class Connection:
         return answer.getvalue()
 
     def _failure(self, response: urllib3.BaseHTTPResponse) -> Error:
-        with suppress(BadAnswer, KeyError):
-            return Refused(decode(self._read(response), dict[str, Any]))
-        # A proxy answers 5xx while the member behind it is down.
-        kind = Unreachable if response.status >= HTTPStatus.INTERNAL_SERVER_ERROR else BadAnswer
-        return kind(f"{self.url} answered with HTTP {response.status}, and not as a Credimus member does")
+        """A gateway's own JSON may have an "error" too, which is then a sentence or an object, and no such name."""
+        with suppress(BadAnswer):
+            problem = decode(self._read(response), dict[str, Any])
+            if re.fullmatch("[A-Z_]+", str(problem.get("error"))):
+                return Refused(problem)
+        status = response.status
+        if status in PASSING or status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+            return Unreachable(f"the proxy at {self.url} does not get through to the member (HTTP {status})")
+        if status > HTTPStatus.BAD_REQUEST and status != HTTPStatus.NOT_FOUND:
+            detail = f"a proxy at {self.url}, and not the member, refuses the request (HTTP {status})"
+            return Refused({"error": "PROXY", "status": status, "detail": detail})
+        return BadAnswer(f"{self.url} answered with HTTP {status}, and not as a Credimus member does")

@@ -19,7 +19,7 @@ class Refused(Error):
     """The member said no.
 
     Attributes:
-        error: The reason's stable name, such as "QUESTION_CLOSED".
+        error: The reason's stable name, such as "QUESTION_CLOSED"; "PROXY" if a proxy has refused instead.
         problem: The whole refusal (RFC 9457); for a list, `problem["index"]` is the item at fault.
     """
 

@@ -57,6 +57,7 @@ foreach name, arguments : {
   'backup': [],
   'behind_proxy': [],
   'open_routes': [],
+  'try_again': [],
   'bad_input': [],
   'get_only': [],
   'blocking': [],
@@ -177,6 +178,7 @@ foreach part : ['names', 'damage', 'recipes']
 endforeach
 
 bad_disk = shared_module('bad_disk', 'bad_disk.c', override_options: ['b_sanitize=none'])
+test('cluster losses', python, args: [files('test_losses.py'), bad_disk], env: cluster_environment, suite: 'cluster', depends: credimus)
 foreach part : ['series', 'streams', 'secrets', 'outdated', 'leak']
   test('cluster safe_backup ' + part, python, args: [files('test_safe_backup.py'), part, bad_disk], env: cluster_environment,
     suite: 'cluster', depends: credimus)

@@ -61,6 +61,10 @@ class BadAnswers(unittest.TestCase):
             (answer(404, b"{}"), BadAnswer),
             (answer(200, WRITTEN, "Content-Length: 999"), Unreachable),
             (answer(502, b"<html>"), Unreachable),
+            (answer(429, b'{"error": "Too many requests"}'), Unreachable),
+            (answer(503, header="Retry-After: 3600"), Unreachable),
+            (answer(503, header="Retry-After: Fri, 31 Dec 2100 23:59:59 GMT"), Unreachable),
+            (answer(413, b"<html>"), Refused),
             (answer(202, WRITTEN), Pending),
             (answer(200, WRITTEN[:-1] + b', "refusals": [{"error": "QUESTION_CLOSED"}]}'), Refused),
         ]:
@@ -70,6 +74,15 @@ class BadAnswers(unittest.TestCase):
     def test_a_write_is_repeated_when_its_answer_is_lost_or_put_off(self) -> None:
         member = self.member(b"", answer(429, header="Retry-After: 1"), answer(200, WRITTEN))
         self.assertEqual(member.tell(QUESTION, "a", llr=1).accepted, 1)
+
+    def test_a_recovering_member_is_waited_for_longer_than_a_busy_one(self) -> None:
+        busy, recovering = (
+            answer(503, b'{"error": "BUSY"%s}' % more, "Retry-After: 1") for more in (b"", b', "recovering": true')
+        )
+        with patch("credimus._connection.time.sleep"):
+            self.assertRaises(Refused, self.member(*[busy] * 4).tell, QUESTION, "a", llr=1)
+            member = self.member(*[recovering] * 9, answer(200, WRITTEN))
+            self.assertEqual(member.tell(QUESTION, "a", llr=1).accepted, 1)
 
     def test_a_reading_of_now_is_not_repeated_when_its_answer_is_lost(self) -> None:
         self.assertRaises(Unreachable, self.member(b"", answer(200, WRITTEN)).measure, "water", "level", 1)

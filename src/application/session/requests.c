@@ -85,15 +85,20 @@ static bool requests_is_pruned(const struct reply *reply) {
 
 /* A proxy in front of a member that is down or slow answers without a problem of ours. */
 static int requests_explain_refusal(struct credimus_client *client, const struct reply *reply) {
-    const bool is_members = json_is_string(json_object_get(reply->json, "error"));
-    const bool is_passing = reply->status == 429 || (reply->status >= 502 && reply->status <= 504) ||
-                            strcmp(reply_error(reply), status_name(STATUS_BUSY)) == 0;
-    if (!is_members && !is_passing) return requests_doubt(client, reply);
-    if (!is_members) {
+    const bool is_passing =
+        reply->status == 429 || reply->status == 503 || strcmp(reply_error(reply), status_name(STATUS_BUSY)) == 0;
+    switch (reply_of_proxy(reply)) {
+    case PROXY_DELAYS:
         (void)session_say(client, CREDIMUS_E_TIMEOUT, "the proxy at %s does not get through (HTTP %ld)",
                           client_base(client->connection), reply->status);
         return session_hope_for(client, SESSION_PASSING);
+    case PROXY_REFUSES:
+        (void)session_say(client, CREDIMUS_E_REFUSED, "%s (HTTP %ld)", reply_detail(reply), reply->status);
+        memcpy(client->outcome.name, "PROXY", sizeof "PROXY");
+        return CREDIMUS_E_REFUSED;
+    case PROXY_NONE: break;
     }
+    if (!reply_is_members_refusal(reply)) return requests_doubt(client, reply);
     if (requests_is_pruned(reply)) return session_quote(client, CREDIMUS_E_PRUNED, reply->json);
     const bool is_unknown = strcmp(reply_error(reply), status_name(STATUS_UNKNOWN_QUESTION)) == 0;
     (void)session_quote(client, is_passing ? CREDIMUS_E_TIMEOUT : CREDIMUS_E_REFUSED, reply->json);

@@ -77,9 +77,20 @@ enum status importer_get(struct importer *importer, const char *path, struct rep
     return importer_demand(importer, path, slice_of(NULL, 0), NULL, ret_reply);
 }
 
+enum status importer_get_topics(struct importer *importer, const char *name, struct reply *ret_reply) {
+    TRY(importer_get(importer, "/v1/topics", ret_reply));
+    const json_t *topics = json_object_get(ret_reply->json, "topics");
+    if (name == NULL || !json_is_true(json_object_get(ret_reply->json, "recovering"))) return STATUS_OK;
+    for (size_t i = 0; i < json_array_size(topics); i++)
+        if (strcmp(reply_text(json_array_get(topics, i), "topic", ""), name) == 0) return STATUS_OK;
+    reply_free(ret_reply);
+    return importer_fail(importer, STATUS_BUSY,
+                         "this member is recovering or catching up, and may not have the topic yet; try again");
+}
+
 enum status importer_find_rounds(struct importer *importer, const char *name, json_t **ret_topic) {
     struct reply reply = {0};
-    TRY(importer_get(importer, "/v1/topics", &reply));
+    TRY(importer_get_topics(importer, name, &reply));
     const json_t *topics = json_object_get(reply.json, "topics");
     for (size_t i = 0; i < json_array_size(topics); i++) {
         json_t *topic = json_array_get(topics, i);

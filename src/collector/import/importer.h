@@ -71,6 +71,8 @@ static inline bool importer_is_interrupted(const struct importer *importer) {
 enum status importer_demand(struct importer *importer, const char *path, struct slice body, const char *content_type,
                             struct reply *ret_reply) MUST_USE;
 enum status importer_get(struct importer *importer, const char *path, struct reply *ret_reply) MUST_USE;
+/* All topics. STATUS_BUSY if the member is recovering, and lacks the one with that name, which may be NULL. */
+enum status importer_get_topics(struct importer *importer, const char *name, struct reply *ret_reply) MUST_USE;
 /* As importer_demand, without parsing the reply. */
 enum status importer_demand_text(struct importer *importer, const char *path, struct slice body,
                                  const char *content_type, struct reply *ret_reply) MUST_USE;

@@ -804,9 +804,31 @@ void reply_free(struct reply *reply) {
     *reply = (struct reply){0};
 }
 
-const char *reply_error(const struct reply *reply) { return reply_text(reply->json, "error", "UNAVAILABLE"); }
+/* A gateway's own JSON may have an "error" too, which is then a sentence or an object, and no such name. */
+bool reply_is_members_refusal(const struct reply *reply) {
+    const char *error = reply_text(reply->json, "error", "");
+    return error[0] != '\0' && error[strspn(error, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_")] == '\0';
+}
+
+enum reply_proxy reply_of_proxy(const struct reply *reply) {
+    if (reply_is_members_refusal(reply)) return PROXY_NONE;
+    if (reply->status == 408 || reply->status == 429 || reply->status >= 500) return PROXY_DELAYS;
+    return reply->status > 400 && reply->status != 404 ? PROXY_REFUSES : PROXY_NONE;
+}
+
+const char *reply_error(const struct reply *reply) {
+    return reply_of_proxy(reply) == PROXY_NONE ? reply_text(reply->json, "error", "UNAVAILABLE") : "UNAVAILABLE";
+}
 
 const char *reply_detail(const struct reply *reply) {
+    switch (reply_of_proxy(reply)) {
+    case PROXY_DELAYS: return "a proxy does not get through to the member, or holds the request back; try again";
+    case PROXY_REFUSES:
+        return reply->status == 413
+                   ? "a proxy, and not the member, refuses a request of this size; raise its limit, or send less at once"
+                   : "a proxy, and not the member, refuses the request; check the address and the proxy's settings";
+    case PROXY_NONE: break;
+    }
     return reply_text(reply->json, "detail", "the reply did not come from a Credimus member; check the address");
 }
 

@@ -157,6 +157,10 @@ size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice p
 /* The fields of a refusal, or defaults if they are missing. */
 const char *reply_error(const struct reply *reply);
 const char *reply_detail(const struct reply *reply);
+bool reply_is_members_refusal(const struct reply *reply);
+/* What a server in front of the member has done, if the refusal is that one's. Any server may answer 400 or 404, so those show no proxy. */
+enum reply_proxy { PROXY_NONE, PROXY_DELAYS, PROXY_REFUSES };
+enum reply_proxy reply_of_proxy(const struct reply *reply);
 
 /* A field of a reply; `otherwise` or 0 if it is missing. */
 const char *reply_text(const json_t *json, const char *name, const char *otherwise);

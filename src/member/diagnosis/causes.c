@@ -471,11 +471,13 @@ static bool causes_tls_is_ending(const struct situation *s, struct cause *ret_ca
                            rfc3339_put(s->tls_until_us, RFC3339_SECONDS, until));
 }
 
-bool causes_state_is_old(const struct situation *situation) {
+bool causes_state_is_partial(const struct situation *situation) {
     struct cause cause;
-    const struct replica_status *status = &situation->status;
-    return status->diverged || status->outdated || status->recovering || status->is_mending ||
-           causes_is_behind(situation, &cause);
+    return situation->status.recovering || situation->status.is_mending || causes_is_behind(situation, &cause);
+}
+
+bool causes_state_is_old(const struct situation *situation) {
+    return situation->status.diverged || situation->status.outdated || causes_state_is_partial(situation);
 }
 
 bool causes_state_is_current(const struct situation *s) {

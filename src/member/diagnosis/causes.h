@@ -97,6 +97,8 @@ unsigned causes_judge(const struct situation *situation, struct cause ret_causes
 
 /* Whether the member knows that its state is not the group's current one. */
 bool causes_state_is_old(const struct situation *situation);
+/* The part of that which passes as the member catches up. */
+bool causes_state_is_partial(const struct situation *situation);
 /* `no_engine` or `engine_stuck`. */
 bool causes_engine_is_down(const struct situation *situation);
 

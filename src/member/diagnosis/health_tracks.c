@@ -364,8 +364,9 @@ void health_tracks_put_metrics(struct text *text, const struct machine *machine,
     for (size_t i = 0; i < sizeof metrics / sizeof *metrics; i++) {
         metrics_put_head(text, metrics[i].name, "gauge", metrics[i].help);
         for (struct machine_topic topic = {0}; health_tracks_next(machine, &topic);)
-            if (!metrics[i].shows_outcomes || topic.record.terms.marking <= clearance) metrics[i].put(text, metrics[i].name,
-                           &(struct health_track){machine, &topic.record, machine_track(machine, topic.record.name),
-                                                  MEMBERS_MAX});
+            if (!metrics[i].shows_outcomes || topic.record.terms.marking <= clearance)
+                metrics[i].put(text, metrics[i].name,
+                               &(struct health_track){machine, &topic.record,
+                                                      machine_track(machine, topic.record.name), MEMBERS_MAX});
     }
 }

@@ -73,7 +73,8 @@ static void health_list_put_cases(struct text *text, const json_t *jury) {
 }
 
 /* A cause keeps its series where a host's own trouble stands for it in the list. */
-void health_list_put_metrics(struct text *text, struct http *http, const struct situation *situation, enum marking clearance) {
+void health_list_put_metrics(struct text *text, struct http *http, const struct situation *situation,
+                             enum marking clearance) {
     json_t *status = health_list_make(http, situation), *seen = json_object();
     const json_t *juries = json_object_get(status, "juries");
     text->failed |= status == NULL;

@@ -11,6 +11,7 @@ struct request;
 /* GET /v1/health */
 void health_list_handle(struct request *request);
 /* credimus_cause{cause="..."} 1 for each that applies, and the juries' counts. */
-void health_list_put_metrics(struct text *text, struct http *http, const struct situation *situation, enum marking clearance);
+void health_list_put_metrics(struct text *text, struct http *http, const struct situation *situation,
+                             enum marking clearance);
 
 #endif

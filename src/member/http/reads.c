@@ -127,7 +127,7 @@ static struct text reads_render_belief(struct request *request, const struct rec
     render_belief(&text, &notes, belief, finality);
     if (!text.failed) text.bytes--; /* reopens the object */
     if (record_belief_is_case(belief)) dockets_put_ballots(&text, request->http, belief);
-    if (request->read == READ_LOCAL && record_belief_is_open(belief) &&
+    if (request->read == READ_LOCAL && (record_belief_is_open(belief) || belief->about.lifetime_us > 0) &&
         joining_is_asked_here(request->http, &belief->question))
         text_put_text(&text, ", \"asked_here\": true");
     http_put_stale(request->http, &text);

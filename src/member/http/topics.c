@@ -41,7 +41,7 @@ void topics_handle_list(struct request *request) {
     }
     text_put_text(&text, "], \"proposals\": ");
     topic_render_proposals(&text, machine, &request->caller.topics);
-    text_put_text(&text, "}\n");
+    text_put_text(&text, http_is_recovering(request->http) ? ", \"recovering\": true}\n" : "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
 }
 

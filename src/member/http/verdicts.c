@@ -116,6 +116,10 @@ static bool verdicts_begin(struct request *request) {
                         "this position is of another group, or from before this one was refounded");
         return false;
     }
+    if (run->is_from_now && http_is_recovering(request->http)) {
+        answer_recovering(request);
+        return false;
+    }
     if (!run->has_position && request->topic[0] != '\0' && !topics_find_named(request, &topic)) return false;
     if (!run->has_position) run->at = (struct cursor){run->is_from_now ? verdicts_end(request->http) : 0, group, 0};
     text_put_text(&run->text, "{\"verdicts\": [");
@@ -123,7 +127,9 @@ static bool verdicts_begin(struct request *request) {
 }
 
 static void verdicts_refuse(struct request *request) {
-    if (request->verdicts.failure == STATUS_NOT_FOUND)
+    if (request->verdicts.failure == STATUS_NOT_FOUND && questions_may_come(request->http))
+        answer_recovering(request);
+    else if (request->verdicts.failure == STATUS_NOT_FOUND)
         answer_sentence(
             request, STATUS_NOT_FOUND,
             "the log after this position was pruned here, or precedes this member's snapshot, so changes would be missed. "

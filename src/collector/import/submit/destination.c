@@ -146,7 +146,7 @@ enum status destination_find(struct destination *destination) {
             destination->importer, STATUS_OLDER_RULES,
             "topics and sources need rules %d, and the group is on rules %lld (see: credimus member propose --help)",
             RULES_TOPICS, destination->rules);
-    code = importer_get(destination->importer, "/v1/topics", &reply);
+    code = importer_get_topics(destination->importer, destination->wish->topic, &reply);
     if (code != STATUS_OK) return code;
     destination->topics = json_incref(json_object_get(reply.json, "topics"));
     reply_free(&reply);

@@ -62,6 +62,11 @@ static const struct index_source *dockets_log(const struct request *request) {
 
 static void dockets_refuse(struct request *request, enum status why) {
     struct refusal refusal;
+    if ((why == STATUS_NOT_FOUND && questions_may_come(request->http)) ||
+        (why == STATUS_CONFLICT && http_is_recovering(request->http))) {
+        answer_recovering(request);
+        return;
+    }
     if (why == STATUS_NOT_FOUND)
         (void)refusal_say(&refusal, why,
                           "this member's log has only the cases after position %" PRIu64

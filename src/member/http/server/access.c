@@ -117,6 +117,12 @@ static bool access_has_topic(const struct request *request, const struct access_
            (request->route->role == ROLE_REPORT || topic.record.terms.marking <= ruling->marking);
 }
 
+/* The answer then becomes "try again", and not a refusal of the token. */
+static bool access_may_get_topic(const struct request *request, const struct access_ruling *ruling) {
+    return token_topics_admit(ruling->topics, slice_of_text(request->topic)) && !request->rounds.has_time &&
+           http_is_recovering(request->http);
+}
+
 /* The refusal is the same whether or not the topic exists. With a time, a certificate would be that of a subject's
  * question, which shows reports that have not made the list. */
 static enum status access_rule_on_topic(const struct request *request, struct access_ruling *ruling,
@@ -129,6 +135,7 @@ static enum status access_rule_on_topic(const struct request *request, struct ac
                            "the best entries tell what this member reports, so they need a token with the role read");
     }
     if (access_has_topic(request, ruling) && !request->rounds.has_time) return STATUS_OK;
+    if (access_may_get_topic(request, ruling)) return refusal_of(ret_refusal, STATUS_UNKNOWN_TOPIC, NULL);
     if (ruling->topics == &request->http->public_lists)
         return refusal_say(ret_refusal, STATUS_UNAUTHORIZED, "this is not a public list, so it needs a valid token");
     ruling->reason = "topic";

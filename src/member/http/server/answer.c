@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
+#include "http/server/resource.h"
 #include "http/server/state.h"
 
 static const char answer_json_type[] = "application/json";
@@ -35,7 +36,33 @@ void answer_json(struct request *request, unsigned code, struct text *text) {
     answer_text(request, code, answer_json_type, text);
 }
 
+/* Whether it says that the group does not have something. */
+static bool answer_denies(const struct request *request, enum status status) {
+    if (request->route == NULL || request->submission.accepted > 0) return false;
+    if (status == STATUS_NOT_FOUND || status == STATUS_TOO_EARLY)
+        return request->route->scope != SCOPE_CLOSED && request->route->scope != SCOPE_GROUP;
+    return status == STATUS_UNKNOWN_TOPIC || status == STATUS_UNKNOWN_QUESTION || status == STATUS_UNKNOWN_FAMILY ||
+           status == STATUS_UNKNOWN_OBSERVATION;
+}
+
+void answer_recovering(struct request *request) {
+    struct refusal refusal;
+    struct text text = {0};
+    (void)refusal_say(
+        &refusal, STATUS_BUSY,
+        "this member is recovering or catching up, and may not have this yet; try again, and see: credimus status");
+    refusal_open(&text, &refusal, request->instance);
+    text_put_text(&text, ", \"recovering\": true}\n");
+    answer_text(request, refusal_code_of(&refusal), answer_problem_type, &text);
+}
+
+/* A member that is recovering can't know what the group lacks, and a client that believed it would give up, or skip results. */
 void answer_problem(struct request *request, const struct refusal *refusal, struct text *text) {
+    if (answer_denies(request, refusal->status) && http_is_recovering(request->http)) {
+        text_free(text);
+        answer_recovering(request);
+        return;
+    }
     answer_text(request, refusal_code_of(refusal), answer_problem_type, text);
 }
 

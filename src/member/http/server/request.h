@@ -264,6 +264,8 @@ void answer_refusal_with(struct request *request, const struct refusal *refusal,
 void answer_status(struct request *request, enum status status, const char *what);
 /* A refusal with a custom message. */
 void answer_sentence(struct request *request, enum status status, const char *sentence);
+/* Refuses for now, because the member lacks a part of the group's state or log. */
+void answer_recovering(struct request *request);
 /* Refuses for now, because the caller has used up its share of this. */
 void answer_over_share(struct request *request, const char *resource);
 /* Takes back an answer that has not been sent, if there is one. */

@@ -42,6 +42,8 @@ void http_look_at_all(struct http *http, struct situation *ret_situation);
 /* Whether this member has been cut off or far behind for some seconds. Its state is known to have been current at
  * `ret_since_us`, which is 0 if it is empty and never was. */
 bool http_is_stale(struct http *http, uint64_t *ret_since_us);
+/* Whether its state may lack what the group has long had: it has lost or damaged its ledger and is not back yet, or is far behind. */
+bool http_is_recovering(struct http *http);
 /* , "stale_since_us": N, if it is stale. */
 void http_put_stale(struct http *http, struct text *text);
 

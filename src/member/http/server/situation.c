@@ -103,6 +103,14 @@ bool http_is_stale(struct http *http, uint64_t *ret_since_us) {
     return now.mono_us >= num_max_u64(http->current.mono_us, http->metrics.started_us) + STALE_US;
 }
 
+/* A lane is renewed in a block, so one that is open again has a state that is as new as that block. Under rules 1 it stays closed. */
+bool http_is_recovering(struct http *http) {
+    struct situation s;
+    http_look(http, &s);
+    return causes_state_is_partial(&s) || (s.status.lane_closed && s.roster->rules > RULES_FIRST) ||
+           (!s.status.is_member && s.height == 0);
+}
+
 void http_put_stale(struct http *http, struct text *text) {
     uint64_t since_us;
     if (http_is_stale(http, &since_us)) text_format(text, ", \"stale_since_us\": %" PRIu64, since_us);
