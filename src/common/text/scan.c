@@ -92,7 +92,7 @@ int scan_rank(struct slice text, const char *words) {
 
 bool scan_has(struct slice text, const char *part) {
     for (; text.bytes > 0; text = scan_from(text, 1))
-        if ((text.data[0] | 0x20) == (part[0] | 0x20) && scan_prefix(&text, part)) return true;
+        if ((text.data[0] | 0x20) == ((uint8_t)part[0] | 0x20) && scan_prefix(&text, part)) return true;
     return false;
 }
 

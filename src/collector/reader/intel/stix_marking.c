@@ -74,56 +74,92 @@ static void stix_markings_copy(char ret_text[NAMES_ONE_BYTES + 1], const char *p
     (void)snprintf(ret_text, NAMES_ONE_BYTES + 1, "%.*s", NAMES_ONE_BYTES, cut.text);
 }
 
-static bool stix_markings_is_notice(struct slice text) {
-    return words_occur(text, "copyright|licen*|creative commons|cc by|cc0|public|unclassified|tlp*") ||
-           scan_has(text, "\xc2\xa9") || scan_has(text, "(c)");
+/* Whether a clause of a statement ends at that byte. A point does not within "4.0", or after a lone letter as in "U.S.". */
+static bool stix_markings_ends_clause(struct slice text, size_t at) {
+    struct slice before = slice_of(text.data, at), from = slice_of(text.data + at, text.bytes - at);
+    const bool is_word_end = from.bytes == 1 || scan_begins(slice_of(from.data + 1, 1), " \t\r\n");
+    const bool follows_letter = at > 0 && !scan_begins(slice_of(from.data - 1, 1), SCAN_DIGITS) &&
+                                (at == 1 || scan_begins(slice_of(from.data - 2, 1), " ."));
+    switch (text.data[at]) {
+    case '.': return is_word_end && !follows_letter;
+    case '(': return !scan_prefix(&from, "(c)");
+    case ')': return !scan_suffix(&before, "(c");
+    case ':': return !scan_suffix(&before, "tlp");
+    case '-': return is_word_end || scan_suffix(&before, " ");
+    default:
+        return scan_begins(from, ",;!?|/[]\t\r\n") || scan_prefix(&from, "\xe2\x80\x93") ||
+               scan_prefix(&from, "\xe2\x80\x94");
+    }
 }
 
-/* The point after a lone letter, as in "U.S.", ends no sentence. */
-static bool stix_markings_ends_sentence(struct slice word) {
-    if (!scan_suffix(&word, ".")) return scan_suffix(&word, ";");
-    while (scan_has(word, ".")) (void)scan_until(&word, ".");
-    return word.bytes != 1 || scan_only(word, SCAN_DIGITS);
+static struct slice stix_markings_take_clause(struct slice *rest) {
+    size_t bytes = 0;
+    while (bytes < rest->bytes && !stix_markings_ends_clause(*rest, bytes)) bytes++;
+    const struct slice clause = slice_of(rest->data, bytes);
+    if (bytes < rest->bytes) bytes += rest->data[bytes] == 0xe2 ? strlen("\xe2\x80\x93") : 1;
+    *rest = slice_of(rest->data + bytes, rest->bytes - bytes);
+    return scan_trim(clause);
 }
 
-/* Takes a sentence off a line, and counts its words. */
-static struct slice stix_markings_take_sentence(struct slice *line, uint32_t *ret_words) {
-    const struct slice all = *line;
-    *ret_words = 0;
-    for (bool has_ended = false; line->bytes > 0 && !has_ended; ++*ret_words)
-        has_ended = stix_markings_ends_sentence(scan_word(line));
-    return slice_of(all.data, all.bytes - line->bytes);
-}
-
-/* Whether a sentence stands beside the notice, which may restrict in any words. A point also ends "Inc.", so a few words are no sentence. */
-static bool stix_markings_says_more(struct slice text) {
-    enum { SENTENCE_WORDS_MIN = 4 };
-    while (text.bytes > 0) {
-        for (struct slice line = scan_trim(scan_line(&text)); line.bytes > 0;) {
-            uint32_t words;
-            const struct slice sentence = stix_markings_take_sentence(&line, &words);
-            if (words >= SENTENCE_WORDS_MIN && !stix_markings_is_notice(sentence) &&
-                !words_occur(sentence, "trademark*|rights reserved"))
-                return true;
-        }
+/* Whether it has more than the signs of copyright and years. */
+static bool stix_markings_names_holder(struct slice clause) {
+    while (clause.bytes > 0) {
+        struct slice word = scan_word(&clause);
+        (void)(scan_prefix(&word, "copyright") || scan_prefix(&word, "\xc2\xa9") || scan_prefix(&word, "(c)"));
+        if (word.bytes > 0 && !scan_only(word, SCAN_DIGITS "-")) return true;
     }
     return false;
 }
 
-/* A statement restricts unless it is plainly a notice of copyright, a licence or a release. */
-static void stix_markings_take_statement(struct stix_markings *markings, struct slice text) {
-    enum marking marking = marking_in_text((struct marking_reader){0}, text);
-    bool is_notice = stix_markings_is_notice(text) &&
-                     (words_occur(text, "tlp clear|tlp white|tlp green") || !stix_markings_says_more(text));
-    bool has_limits = words_occur(
+/* Any words can restrict, so each clause must be known: a notice of copyright with one holder, a notice of trademarks, a free licence, or a
+ * level that is open. */
+static bool stix_markings_is_only_notice(struct slice text) {
+    bool is_notice = false, awaits_holder = false;
+    while (text.bytes > 0) {
+        const struct slice clause = stix_markings_take_clause(&text);
+        const bool is_copyright =
+            words_occur(clause, "copyright") || scan_has(clause, "\xc2\xa9") || scan_has(clause, "(c)");
+        if (is_copyright) {
+            is_notice = true;
+            awaits_holder = !stix_markings_names_holder(clause);
+        } else if (!stix_markings_names_holder(clause) || words_occur(clause, "trademark*|rights reserved")) {
+            continue;
+        } else if (words_occur(clause, "creative commons|cc by|cc0") ||
+                   marking_of_level((struct marking_reader){0}, clause) == MARKING_GREEN) {
+            is_notice = true;
+        } else if (awaits_holder) {
+            awaits_holder = false;
+        } else {
+            return false;
+        }
+    }
+    return is_notice;
+}
+
+/* What a holder's name may hide. */
+static bool stix_markings_has_limits(struct slice text) {
+    for (struct slice rest = text; rest.bytes > 0;)
+        if (marking_restricts(scan_until(&rest, " \t\r\n.,;!()"))) return true;
+    return words_occur(
         text,
         "not|no|never|keep|only|restrict*|confidential*|prohibit*|proprietary|permission|consent|authori*|internal*|members");
-    bool is_open = marking == MARKING_GREEN && ((is_notice && !has_limits) ||
-                                                words_occur(text, "disclosure is not limited|without restriction*"));
+}
+
+/* A statement restricts unless all of it is known to allow sharing, or it is TLP's own wording for CLEAR. */
+static void stix_markings_take_statement(struct stix_markings *markings, struct slice text) {
+    enum marking marking = marking_in_text((struct marking_reader){0}, text);
+    const bool is_release = words_are(text, "disclosure is not limited") ||
+                            (words_occur(text, "tlp clear|tlp white") &&
+                             words_occur(text, "disclosure is not limited|without restriction*"));
+    bool is_open = marking == MARKING_GREEN &&
+                   (is_release || (stix_markings_is_only_notice(text) && !stix_markings_has_limits(text)));
     stix_markings_copy(markings->level, "",
                        is_open || (marking != MARKING_GREEN && marking < MARKING_RED)
                            ? slice_of_text(marking_names[marking])
                            : text);
+    /* Only its beginning is kept, which may read as a level of its own. */
+    if (!is_open && marking_of_level((struct marking_reader){0}, slice_of_text(markings->level)) == MARKING_GREEN)
+        stix_markings_copy(markings->level, "statement ", text);
     markings->is_statement = true;
 }
 

@@ -322,6 +322,7 @@ static void intake_apply_footer(struct intake *list) {
 enum status intake_end(struct intake *list, enum status status, struct blame *blame) {
     const uint32_t *lines = list->lines;
     list->is_allowing = false;
+    list->footer = marking_stricter(list->footer, list->whole);
     if (list->footer > MARKING_GREEN) intake_apply_footer(list);
     if (status == STATUS_OK && list->status == STATUS_OK) status = intake_apply_rules(list, blame);
     filters_free(&list->filters);

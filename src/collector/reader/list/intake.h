@@ -47,6 +47,7 @@ struct intake {
 
     /* What earlier lines have said. */
     enum marking footer;                      /* of the comments that no entry has followed */
+    enum marking whole;                       /* of JSON's objects that have no subject */
     struct slice fields;                      /* Zeek's names of the columns after the type */
     uint32_t comma_urls;                      /* lines that are one URL with a comma in it */
     bool is_allowing, has_allowed_some;       /* under a heading such as "# whitelist" */

@@ -188,6 +188,8 @@ static enum status intake_take_object(struct intake *list, struct tokens *tokens
     }
     if (!is_bad) intake_note_subject(list, &object, text);
     list->unknown += object.rank == INTAKE_KEYS;
+    /* An object without a subject is about the others. */
+    if (object.rank == INTAKE_KEYS) list->whole = marking_stricter(list->whole, object.meaning.marking);
     /* An allow list has no rules that cancel others, so a withdrawn entry is just left out. */
     if (!is_bad && object.meaning.is_withdrawn && list->reports->listener != NULL) {
         list->lines[LINE_EXCEPTION]++;

@@ -28,6 +28,7 @@ struct report_table {
     struct blame *blame;
     enum marking marking; /* of all rows from here on */
     enum marking footer;  /* of the comments that no row has followed */
+    enum marking whole;   /* of JSON's objects that have no subject */
     /* The current row. */
     uint64_t line;
     struct slice values[CSV_FIELDS_MAX];
@@ -464,6 +465,35 @@ static bool table_passes_over(struct report_table *table) {
     return true;
 }
 
+/* Of a row that was made from JSON. A key that is no indicator names a part of the file. */
+static bool table_lacks_subject(const struct report_table *table) {
+    const struct table_layout *layout = table->layout;
+    const bool is_key = scan_is(table->values[0], TABLE_ROW_OF_KEY);
+    struct subject subject;
+    if (scan_is(table->values[0], TABLE_ROW_OF_OTHER) || (!layout->has[COLUMN_SUBJECT] && !layout->has[COLUMN_THING]))
+        return false;
+    for (uint32_t i = 0; i < layout->width; i++) {
+        if ((layout->roles[i] != COLUMN_SUBJECT && layout->roles[i] != COLUMN_THING) || table->values[i].bytes == 0)
+            continue;
+        if (!is_key || layout->roles[i] == COLUMN_THING || typed_guess(table->values[i], &subject)) return false;
+    }
+    return true;
+}
+
+/* Such an object is about the others, so its marking is the whole file's, wherever it stands. */
+static enum status table_mark_whole(struct report_table *table) {
+    struct meaning meaning = {.marking = table->whole};
+    for (uint32_t i = 0; i < table->layout->width; i++) {
+        if (table->layout->roles[i] == COLUMN_MARKING)
+            TRY(table_take_meaning(table, i, &meaning));
+        else if (table->layout->roles[i] != COLUMN_IGNORE)
+            meaning.marking = marking_stricter(meaning.marking,
+                                               marking_in_text(reports_markings(table->reports), table->values[i]));
+    }
+    table->whole = meaning.marking;
+    return STATUS_OK;
+}
+
 static enum status table_take_rows(struct report_table *table, const uint64_t *lines) {
     for (size_t index = 0;; index++) {
         struct sheet_row row;
@@ -474,6 +504,7 @@ static enum status table_take_rows(struct report_table *table, const uint64_t *l
         table->line = lines != NULL ? lines[index] : row.line;
         table->footer = MARKING_GREEN;
         TRY(table_take_values(table));
+        if (lines != NULL && table_lacks_subject(table)) TRY(table_mark_whole(table));
         if (guide_chooses(table->reports->guide, table->layout->columns, table->values, table->layout->width)) {
             TRY(table_check_texts(table));
             TRY(table_take_subjects(table));
@@ -545,7 +576,8 @@ enum status table_read_rows(struct sheet *sheet, const struct table_layout *layo
     if (reports->table.rows == 0) return blame_line(ret_blame, 0, STATUS_NOT_FOUND, "the table has no rows");
     /* A marking below the last row is the whole table's. */
     for (uint32_t i = 0; i < reports->count; i++)
-        reports->list[i].marking = marking_stricter(reports->list[i].marking, table.footer);
+        reports->list[i].marking =
+            marking_stricter(reports->list[i].marking, marking_stricter(table.footer, table.whole));
     enum status status = reports_order(reports, &line);
     if (status != STATUS_OK)
         return blame_line(

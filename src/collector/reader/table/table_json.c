@@ -57,10 +57,11 @@ static void json_table_put(FILE *out, struct slice value) {
 }
 
 /* A subject at another path gets rows of its own. A word comes first, so that no row looks empty, or like a
- * comment or a total. */
+ * comment or a total. It is one of table_layout.h. */
 static enum status json_table_write(void *context, const struct named_row *record, struct blame *ret_blame) {
     struct json_table *table = context;
-    struct slice cells[CSV_FIELDS_MAX] = {0};
+    struct slice cells[CSV_FIELDS_MAX] = {0}, anchor = table->anchor;
+    const char *word = scan_suffix(&anchor, "*") ? TABLE_ROW_OF_KEY "," : "row,";
     if (table->rows == REPORTS_MAX || (uint64_t)ftell(table->out) > TOKENS_BYTES_MAX)
         return blame_line(ret_blame, record->line, STATUS_TOO_LARGE, "too large as a table; split the file");
     for (uint32_t i = 0; i < record->count; i++) {
@@ -69,8 +70,10 @@ static enum status json_table_write(void *context, const struct named_row *recor
             guide_role(table->guide, record->columns[i], &role) && (role == COLUMN_SUBJECT || role == COLUMN_THING);
         if (!is_subject || column_is(record->columns[i], table->anchor))
             cells[json_table_place(table, record->columns[i].name)] = record->values[i];
+        else if (record->values[i].bytes > 0)
+            word = TABLE_ROW_OF_OTHER ",";
     }
-    (void)fputs_unlocked("row,", table->out);
+    (void)fputs_unlocked(word, table->out);
     for (uint32_t i = 0; i < table->width; i++) json_table_put(table->out, cells[i]);
     (void)fputc_unlocked('\n', table->out);
     table->lines = array_extended(table->lines, table->rows, sizeof *table->lines);

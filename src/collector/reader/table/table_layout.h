@@ -84,4 +84,8 @@ bool table_is_rival(const struct table_layout *layout, uint32_t column);
 enum status table_read_rows(struct sheet *sheet, const struct table_layout *layout, struct slice above,
                             const uint64_t *lines, struct reports *reports, struct blame *ret_blame) MUST_USE;
 
+/* The first cell of a row that was made from JSON, if its subject is an object's key, or if another row has its subject. */
+#define TABLE_ROW_OF_KEY   "key"
+#define TABLE_ROW_OF_OTHER "other"
+
 #endif
