@@ -17,6 +17,8 @@ const TINY_IMAGE = 128;
 const LAST_LINE_PX = 24;
 /** A key bounces within this time, and nobody reads a case in it. */
 const BOUNCE_MS = 120;
+/** Whoever presses Backspace again within this time is still erasing. */
+const ERASING_MS = 1000;
 const HEARTBEAT_MS = 2000;
 const SILENCE_MS = 10000;
 /** The server gives each tab other cases. */
@@ -35,8 +37,8 @@ let heartbeat = Promise.resolve();
 let reported = 0;
 /** What the last answer has replaced. @type {import('./dom.js').Child} */
 let replaced = null;
-/** Since this case came. One Backspace too many must not leave it. */
-let hasTyped = false;
+/** When the field for a class was last changed, since this case came. One Backspace too many must not leave the case. */
+let typedAt = -Infinity;
 /** Why the command does not answer, or ''. */
 let silence = '';
 const work = html('div', { class: 'work' });
@@ -97,7 +99,8 @@ async function exchange(action, body) {
   let reply = await post(action, body);
   const next = modeAfter(action, reply);
   replaced = reply.saved && body.was !== BLANK && body.was !== body.answer
-    && ['You have changed ', theirs(body.subject), ' from ', showAnswer(body.was), ' to ', showAnswer(body.answer) || 'no answer', '.'];
+    && ['You have changed ', theirs(body.subject), ' from ', showAnswer(body.was), ' to ', showAnswer(body.answer) || 'no answer', '. ',
+      keyed(undefined, 'Undo', () => call('answer', { ...body, was: body.answer, answer: body.was }))];
   if (reply.saved) remember(body);
   else if (reply.error && action === 'answer') reply.error = `Your answer was not saved: ${reply.error}`;
   if (next === 'result' && !WRITES.includes(action) && !reply.error) reply = await post('write', {});
@@ -108,7 +111,7 @@ async function exchange(action, body) {
 async function call(action, body = {}) {
   if (isBusy) return;
   isBusy = true;
-  hasTyped = false;
+  typedAt = -Infinity;
   byId('main').ariaBusy = 'true';
   const steady = new Promise((resolve) => { setTimeout(resolve, body.step ? 0 : BOUNCE_MS); });
   if (action === 'close') byId('count').textContent = view.for_group ? 'Waiting for the group…' : 'Deciding…';
@@ -156,9 +159,10 @@ const find = () => call('find', { words: caseField.value });
 
 function give(answer) {
   if (isBusy) return;
+  const typed = classField.value.trim() !== '';
   classField.value = '';
   if (!matchMedia('(pointer: coarse)').matches) classField.blur(); // A phone would put its keyboard away.
-  call('answer', { stage: view.stage, place: view.place, subject: view.case.subject, was: view.case.answer, answer });
+  call('answer', { stage: view.stage, place: view.place, subject: view.case.subject, was: view.case.answer, answer, typed });
 }
 
 // Views.
@@ -171,8 +175,10 @@ const showAnswer = (answer) => answer !== BLANK && html('span', { class: 'chip' 
 /** What the table has for a case, and whose that is. */
 const showLabel = ({ answer, origin }) => (answer !== BLANK ? ['reviewed ', showAnswer(answer)]
   : origin ? [origin.checked ? 'checked ' : 'verdict ', showAnswer(origin.label < 0 ? NO_CLASS : origin.label)] : 'undecided');
+/** Whoever has typed a wrong name presses Backspace once for each letter, and must stay with that case. */
+const isAtTypedAnswer = () => Boolean(view.case) && own(view.stage).some(({ place, typed }) => typed && place === view.place);
 /** It names the answer, so that a slip is seen at once. */
-const showWayBack = () => keyed('Backspace', ['Last answer', showAnswer(trail().at(-1)?.answer ?? BLANK)], goBack, { disabled: trail().length === 0 });
+const showWayBack = () => keyed(isAtTypedAnswer() ? undefined : 'Backspace', ['Last answer', showAnswer(trail().at(-1)?.answer ?? BLANK)], goBack, { disabled: trail().length === 0 });
 
 function markMore() {
   const content = byId('content');
@@ -202,8 +208,8 @@ function showClasses() {
   let [shown, marked] = [order, 0];
   const mark = () => buttons.forEach((button, c) => button.classList.toggle('marked', shown !== order && c === shown[marked]));
   classField.classList.toggle('spare', !isMany && keys.every(Boolean));
-  classField.oninput = () => {
-    hasTyped ||= classField.value !== '';
+  classField.oninput = (event) => {
+    if (event) typedAt = performance.now();
     [shown, marked] = [classField.value.trim() ? findClasses(view.classes, classField.value) : order, 0];
     // The list keeps its height, or the field above it would move.
     if (shown !== order && list.isConnected) list.style.height ||= `${list.getBoundingClientRect().height}px`;
@@ -214,7 +220,7 @@ function showClasses() {
     const { key, repeat, isComposing } = event;
     if (key === 'Escape') {
       event.stopPropagation();
-      [classField.value, hasTyped] = ['', false];
+      [classField.value, typedAt] = ['', -Infinity];
       classField.blur();
       draw();
     } else if (key === 'Enter' && !repeat && !isComposing && shown !== order) {
@@ -380,7 +386,7 @@ function draw() {
 /** While the field for a class is empty, the keys work in it too. */
 function isForField({ key, target }) {
   const isTyping = target === classField ? classField.value.trim() !== '' : target === caseField;
-  return isTyping || (key === 'Backspace' && hasTyped) || (key === 'Enter' && target.matches('input, button'));
+  return isTyping || (key === 'Backspace' && performance.now() < typedAt + ERASING_MS) || (key === 'Enter' && target.matches('input, button'));
 }
 
 /** Null for a key of the browser. */

@@ -1,5 +1,5 @@
 // How the checker's page (checker.js) names a class: by a key, or by typing its name.
-// Invariant: no name begins with another class's key, so a name that is typed never answers a case halfway.
+// Invariant: no name begins with another class's key, and if any class must be typed, none has a key. So typing never answers a case halfway.
 
 const DIGIT_KEYS = [...'1234567890'];
 const DIGITS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
@@ -15,7 +15,8 @@ export function classKeys(classes) {
   const own = classes.map((name) => name.toLowerCase()).map((name) => (DIGITS.includes(name) ? String(DIGITS.indexOf(name)) : name))
     .map((key, c, all) => /^[a-z\d]$/.test(key) && all.indexOf(key) === c && isFree(key, c) && key);
   const free = DIGIT_KEYS.filter((key) => classes.length <= FEW_CLASSES && !own.includes(key) && isFree(key));
-  return own.map((key, c) => key || (DIGIT_KEYS.includes(starts[c][0]) ? undefined : free.shift()));
+  const keys = own.map((key, c) => key || (DIGIT_KEYS.includes(starts[c][0]) ? undefined : free.shift()));
+  return keys.every(Boolean) ? keys : keys.map(() => undefined);
 }
 
 /** The classes whose names have all typed words, in any order, the best first. @param {string[]} classes @param {string} typed */

@@ -205,7 +205,7 @@ pageTest('no slip in the field for a class changes an answer unseen', async (pag
   const [second, { y }] = [await shownSubject(page), await page.locator('#search').boundingBox()];
   await page.keyboard.type('why');
   assert.equal((await page.locator('#search').boundingBox()).y, y);
-  for (let i = 0; i < 6; i++) await hit(page, 'Backspace');
+  for (let i = 0; i < 6; i++) await page.keyboard.press('Backspace');
   await page.keyboard.type('breed1');
   for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) await hit(page, key);
   const third = await shownSubject(page);
@@ -218,6 +218,29 @@ pageTest('no slip in the field for a class changes an answer unseen', async (pag
   await answerCases(page, () => 'fox', 1);
   await see(page, '#replaced', `You have changed ${third} from no class to fox.`);
   assert.equal(await count(page, 'body :is(i, u)'), 0);
+});
+
+pageTest('a typed name answers only its own case, and a slip is mended where it was made', async (page) => {
+  await open(page, '-o', 'numbers.csv', '--hypotheses', [...CLASSES, ...Array(40).keys()].join());
+  const answers = () => answersIn('numbers.sample.csv');
+  await page.keyboard.type('42', { delay: 200 });
+  await hit(page, 'Enter');
+  await see(page, '.classes', 'No class has these words');
+  assert.deepEqual(answers(), {});
+  await hit(page, 'Escape');
+  const [first, second, slip] = await answerCases(page, () => '17', 3);
+  for (let i = 0; i < 3; i++) await hit(page, 'Backspace');
+  await answerCases(page, () => '18', 1);
+  assert.deepEqual(answers(), { [first]: '17', [second]: '17', [slip]: '18' });
+  await page.locator('#replaced button').click();
+  await see(page, '#replaced', 'from 18 to 17');
+  assert.equal(answers()[slip], '17');
+  await settled(page);
+  await page.keyboard.type('x');
+  await eventually(async () => {
+    await hit(page, 'Backspace');
+    return shownSubject(page);
+  }, slip);
 });
 
 pageTest('the way back leads to the own answer after a reload, and a colleague’s is called so', async (page) => {

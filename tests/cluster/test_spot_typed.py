@@ -1,10 +1,13 @@
 """A label typed into a spot check's table is taken over or named, whatever spreadsheets or other options do."""
 
+import os
 import subprocess
 import sys
+import time
 import unittest
 
 import skips
+from office import Office
 from test_spot_check import PETS, Batch, Rows
 from test_spot_page import Page
 
@@ -12,6 +15,10 @@ PADDED = [f"{i:05}" for i in range(300)]
 # All but a few of these are alike in their first 15 digits.
 LONG = [str(1234567890123456789 + 7 * i) for i in range(300)]
 LINE = "--sample s.csv -o out.csv"
+
+
+def other_than(pet: str) -> str:
+    return PETS[PETS.index(pet) - 1]
 
 
 class Typing(Batch):
@@ -127,10 +134,79 @@ class Typing(Batch):
         other = page.call("find", words=next(it[0] for it in table if it[1] == "decided"))["found"]["cases"][0]
         reply = page.answer(page.call("view", stage="review", place=other["place"]), -2)
         self.assertEqual((reply["saved"], "another program" in reply["error"], page.stop()[0]), (True, True, 1))
-        self.assertRegex(self.call(f"--web {LINE}", 1), f'"{row[2]}" was typed in for "{row[0]}".*save it again')
-        self.write("out.csv", table)
         self.resume()
         self.assertEqual(self.reviews(), wanted | {other["subject"]: ""})
+
+    def change(self, page: Page, subject: str, word: str | None) -> dict:
+        """In the page; None withdraws the review."""
+        place = page.call("find", words=subject)["found"]["cases"][0]["place"]
+        view = page.call("view", stage="review", place=place)
+        return page.answer(view, -1 if word is None else view["classes"].index(word))
+
+    def reviewed(self) -> dict[str, str]:
+        """A finished table with five reviews."""
+        wanted = self.correct(table := self.begin(PADDED))
+        self.write("out.csv", table)
+        self.resume()
+        return wanted
+
+    def test_a_table_that_is_open_in_libreoffice_undoes_nothing(self) -> None:
+        if not skips.can_try("a table that is open in LibreOffice", skips.missing("soffice") or Office.lack()):
+            return
+        wanted = self.reviewed()
+        changed, withdrawn, retyped = list(wanted)[:3]
+        line = [row[0] for row in self.read("out.csv")].index(retyped)
+        with Office(self.folder, "out.csv") as office:
+            page = self.open()
+            wanted[changed] = other_than(wanted[changed])
+            self.change(page, changed, wanted[changed])
+            self.change(page, withdrawn, None)
+            del wanted[withdrawn]
+            self.assertTrue(page.call("end")["ended"])
+            self.assertEqual(page.process.wait(), 0)
+            wanted[retyped] = other_than(wanted[retyped])
+            office.save_with(line, 2, wanted[retyped])
+        said = self.call(f"--web {LINE}", 1)
+        self.assertTrue(all(words in said for words in ("changed to", "withdrawn", "in all: 2", "--prefer page")), said)
+        self.resume("--prefer page")
+        self.assertEqual(self.reviews(), wanted)
+
+    def test_a_label_that_the_page_has_changed_comes_back_only_if_it_is_preferred(self) -> None:
+        for preferred in "page", "table":
+            before, stale = self.reviewed(), self.read("out.csv")
+            subject = next(iter(before))
+            page = self.open()
+            self.change(page, subject, other_than(before[subject]))
+            self.write("out.csv", stale)
+            reply = page.call("end")
+            self.assertEqual((reply["ended"], "another program" in reply["error"], page.stop()[0]), (False, True, 1))
+            for age in 0, 86400:
+                os.utime(self.folder / "out.csv", (time.time() - age,) * 2)
+                self.assertIn(f'for "{subject}", which the page has changed', self.call(f"--web {LINE}", 1))
+            self.resume(f"--prefer {preferred}")
+            self.assertEqual(self.reviews()[subject] == before[subject], preferred == "table")
+
+    def test_subjects_and_outcomes_are_enough(self) -> None:
+        wanted = self.reviewed()
+        wanted |= self.correct(table := self.read("out.csv"))
+        self.write("out.csv", [[row[0], row[2]] for row in table])
+        self.assertIn("typed in, so it was not replaced", self.call(LINE, 1))
+        self.resume()
+        self.assertEqual(self.reviews(), wanted)
+
+    def test_no_untouched_row_is_blamed_for_what_a_spreadsheet_has_done(self) -> None:
+        truth = [f"{i % 3:02}" for i in range(300)]
+        self.write("truth.csv", [["id", "truth"], *enumerate(truth)])
+        self.files = [self.write("m.csv", [["id", "label"], *enumerate(truth)])]
+        line = "--draw 100 --seed 1 --answers truth.csv --hypotheses 00,01,02 -o out.csv"
+        self.call(line)
+        head, *rows = table = self.read("out.csv")
+        self.write("out.csv", [head, *([*row[:2], row[2] and str(int(row[2])), *row[3:]] for row in rows)])
+        self.call(line)
+        self.assertEqual(self.read("out.csv"), table)
+        with open(self.folder / "out.csv", "ab") as file:
+            file.write("café,undecided,,0,1\n".encode("cp1252"))
+        self.assertIn("is not UTF-8", self.call(line, 1))
 
     def test_what_a_kill_has_left_is_removed(self) -> None:
         self.begin(PADDED)

@@ -53,8 +53,8 @@ static void spot_free(struct spot_job *job) {
     spot_unload_votes(&job->votes);
     certified_check_free(job->group.certified);
     client_close(job->session.run.importer.client);
-    json_t *const held[] = {job->session.warnings, job->session.notes.json, job->votes.names.json, job->group.json,
-                            job->group.remarks.json};
+    json_t *const held[] = {job->session.warnings, job->session.notes.json, job->votes.names.json,
+                            job->group.json,       job->table.written,      job->group.remarks.json};
     for (size_t i = 0; i < sizeof held / sizeof(json_t *); i++) json_decref(held[i]);
 }
 

@@ -26,6 +26,8 @@ const struct option_spec spot_options[] = {
     {"report", "FILE", "write a report with charts, as one HTML file", 0},
     {"web", NULL, "answer the sample and the undecided cases in a browser", 0},
     {"port", "PORT", "the port of --web, on 127.0.0.1 (default: any free one)", 0},
+    {"prefer", "page|table", "with --web: which is right where the table has a label that the page has changed since",
+     0},
     {"insist", NULL, "with --topic: send the answers even if they make nearly every member look wrong", 0},
     {"abandon", NULL, "with --topic: let the open spot check lapse, or vote for that if it is another member's", 0},
     {"other-terms", NULL, "decide a sample at other terms than it was drawn for, which adds errors", 0},
@@ -136,6 +138,9 @@ int spot_check_options(const struct invocation *invocation, const struct spot_pa
                               "name the table's file, as with -o labels.csv; --web keeps your answers beside it");
     if (!has_page && option_given(invocation, SPOT_PORT))
         return command_misuse(invocation, "--port is only for --web");
+    if (option_given(invocation, SPOT_PREFER) &&
+        (!has_page || !scan_is(slice_of_text(invocation->values[SPOT_PREFER]), "page table")))
+        return command_misuse(invocation, "--prefer takes page or table, and is only for --web");
     for (uint32_t option = SPOT_TO_REVIEW; option <= SPOT_REPORT; option++) {
         if (!option_given(invocation, option)) continue;
         if (spot_only_draws(invocation))
@@ -186,7 +191,7 @@ int spot_read_options(const struct invocation *invocation, struct guide *guide, 
 }
 
 void spot_paths_find(const struct invocation *invocation, struct spot_paths *ret_paths) {
-    static const char *const endings[] = {".sample.csv", ".review.csv", ".lock"};
+    static const char *const endings[] = {".sample.csv", ".review.csv", ".written.json", ".lock"};
     const char *const *values = invocation->values;
     *ret_paths = (struct spot_paths){.of = {values[SPOT_OUTPUT], values[SPOT_TO_REVIEW], values[SPOT_REPORT]}};
     if (!option_given(invocation, SPOT_WEB) || !option_given(invocation, SPOT_OUTPUT)) return;

@@ -21,6 +21,7 @@ enum {
     SPOT_REPORT,
     SPOT_WEB,
     SPOT_PORT,
+    SPOT_PREFER,
     SPOT_INSIST,
     SPOT_ABANDON,
     SPOT_OTHER_TERMS,
@@ -45,6 +46,7 @@ enum spot_file {
     /* The page's own, which are named after the output. The review sheet exists exactly if the sample is closed. */
     SPOT_FILE_SAMPLE,
     SPOT_FILE_REVIEW,
+    SPOT_FILE_WRITTEN, /* table/spot_written.c */
     SPOT_FILE_LOCK,
     SPOT_FILES,
 };
@@ -52,7 +54,7 @@ enum spot_file {
 /* It points into itself. */
 struct spot_paths {
     const char *of[SPOT_FILES]; /* NULL: it is not written */
-    char own[SPOT_FILES - SPOT_FILE_SAMPLE][PATH_MAX + sizeof ".sample.csv"];
+    char own[SPOT_FILES - SPOT_FILE_SAMPLE][PATH_MAX + sizeof ".written.json"];
 };
 void spot_paths_find(const struct invocation *invocation, struct spot_paths *ret_paths);
 

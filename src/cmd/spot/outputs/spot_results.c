@@ -85,7 +85,8 @@ static int spot_write_extras(struct spot_outputs *outputs) {
 
 int spot_write_results(struct spot_outputs *outputs) {
     spot_count_figures(outputs);
-    const int code = spot_write_extras(outputs);
+    int code = spot_write_extras(outputs);
+    if (code == COMMAND_DONE) code = spot_save_written(outputs->table);
     return code == COMMAND_DONE ? spot_write(outputs, SPOT_FILE_OUTPUT) : code;
 }
 
@@ -94,6 +95,7 @@ int spot_conclude(struct spot_outputs *outputs, struct predictions *spent) {
     const bool has_path = outputs->session->paths.of[SPOT_FILE_OUTPUT] != NULL;
     json_t *report = (outputs->table->fates != NULL ? spot_report_verdicts : spot_report_draw)(outputs);
     int code = spot_write_extras(outputs);
+    if (code == COMMAND_DONE) code = spot_save_written(outputs->table);
     predictions_free(spent); /* to make room for the table; the report keeps the classes */
     *spent = (struct predictions){0};
     const bool prints_table = !has_path && !invocation->json && outputs->votes->numbers == NULL;

@@ -310,6 +310,8 @@ static void desk_act(struct spot_desk *desk, const char *action, json_t *call) {
     desk->session->why[0] = '\0';
     desk->tab = (uint64_t)reply_whole(call, "tab");
     desk->claims.now_ms = client_now_ms();
+    /* Only writing shows whether another program has changed the table since. */
+    if (strcmp(action, "end") == 0) desk->is_written = false;
     if (strcmp(action, "close") == 0 ? desk_close(desk) : scan_is(slice_of_text(action), "write end"))
         desk_write_results(desk);
     const bool ends = strcmp(action, "end") == 0 && desk->is_written;
@@ -352,7 +354,8 @@ static int desk_take_sheets(struct spot_desk *desk, const char *own_sheet) {
     if (desk->undecided == NULL && has_sheets)
         return command_refuse(desk->session->run.invocation, status_name(STATUS_MISSING),
                               "--reviewed needs a closed sample; leave it out until the page has shown the result");
-    enum status status = spot_load_reviews(desk->table, own_sheet);
+    enum status status = spot_load_written(desk->table, own_sheet != NULL);
+    if (status == STATUS_OK) status = spot_load_reviews(desk->table, own_sheet);
     if (status == STATUS_OK)
         status = spot_spare_labels(desk->table, SPOT_FILE_OUTPUT, desk->undecided != NULL ? &taken : NULL);
     int code = engine_exit(&desk->session->run, status);

@@ -15,8 +15,7 @@ struct spot_number {
     uint32_t row;
 };
 
-/* With the 15 digits that a spreadsheet keeps. NaN if the text is no number. */
-static double match_read_number(struct slice text) {
+double spot_read_number(struct slice text) {
     char digits[MATCH_NUMBER_BYTES], *end;
     if (text.bytes == 0 || text.bytes >= sizeof digits) return NAN;
     (void)snprintf(digits, sizeof digits, "%.*s", (int)text.bytes, (const char *)text.data);
@@ -44,7 +43,7 @@ static void match_index(struct spot_match *match) {
     match->numbers = calloc((size_t)count + 1, sizeof *match->numbers);
     CHECK(match->numbers != NULL);
     for (uint32_t i = 0; i < count; i++) {
-        const struct spot_number number = {match_read_number(match_subject(match, match->rows[i])), match->rows[i]};
+        const struct spot_number number = {spot_read_number(match_subject(match, match->rows[i])), match->rows[i]};
         if (!isnan(number.value)) match->numbers[match->numbers_count++] = number;
     }
     qsort(match->numbers, match->numbers_count, sizeof *match->numbers, match_compare);
@@ -74,12 +73,12 @@ static uint32_t match_next(struct spot_match *match) {
 }
 
 static uint32_t match_search(struct spot_match *match, struct slice cell, uint32_t next) {
-    const double number = match_read_number(cell);
+    const double number = spot_read_number(cell);
     const bool has_place = next != SPOT_NO_ROW && !match->is_sorted;
     if (match->rows == NULL) match_index(match);
     uint32_t row = SPOT_NO_ROW;
     /* Among the cases 0107 and 107, the cell 107 may be either. */
-    const bool fits_place = has_place && islessequal(fabs(number - match_read_number(match_subject(match, next))), 0);
+    const bool fits_place = has_place && islessequal(fabs(number - spot_read_number(match_subject(match, next))), 0);
     if (!fits_place) row = match_by_subject(match, spot_unmark(cell));
     if (!fits_place && row == SPOT_NO_ROW) row = match_by_subject(match, cell);
     if (row == SPOT_NO_ROW) row = match_by_number(match, number);

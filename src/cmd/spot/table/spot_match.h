@@ -26,5 +26,7 @@ struct spot_match {
 uint32_t spot_match_row(struct spot_match *match, struct slice cell);
 /* Frees it. False if a row may have been taken for another case. */
 bool spot_match_end(struct spot_match *match);
+/* With the 15 digits that a spreadsheet keeps. NaN if the text is no number. */
+double spot_read_number(struct slice text);
 
 #endif

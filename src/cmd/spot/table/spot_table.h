@@ -18,6 +18,7 @@ struct spot_table {
     int8_t *reviews; /* as in the library's table */
     struct credimus_ballots verdicts;
     struct credimus_spot_report report;
+    json_t *written;    /* spot_written.c; NULL without the page */
     size_t passed_over; /* reviews that count nowhere */
 };
 
@@ -47,6 +48,16 @@ int8_t *spot_guess_rows(const struct spot_table *table, bool is_by_class);
 /* spot_reviews.c */
 /* Those of --reviewed, after the page's own if `page_sheet` is not NULL. Refuses sheets that contradict each other. */
 enum status spot_load_reviews(struct spot_table *table, const char *page_sheet) MUST_USE;
+
+/* spot_written.c */
+/* Reads the file that the page has left, unless it has just begun its reviews. */
+enum status spot_load_written(struct spot_table *table, bool is_resumed) MUST_USE;
+/* Whether a table has had this review for the row. */
+bool spot_was_written(const struct spot_table *table, size_t row, int8_t answer);
+/* The table in the person's hands has moved on from it. */
+void spot_forget_written(const struct spot_table *table, size_t row, int8_t answer);
+/* Adds today's reviews, and saves all. It must be on disk before a table that has them. */
+int spot_save_written(const struct spot_table *table);
 
 /* spot_typed.c */
 bool spot_is_table(struct slice text);

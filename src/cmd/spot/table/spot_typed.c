@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/spot/table/spot_match.h"
+#include "codec/utf8.h"
 #include "import/jury/known.h"
 #include "reader/evidence/vote.h"
 #include "reader/table/sheet.h"
@@ -43,7 +44,9 @@ struct typed_table {
     } * labels;
     size_t count;
     bool is_untouched, is_suspect; /* neither, if the file system can't tell */
-    bool is_other;                 /* it is of another sample, or its rows can't be told apart */
+    bool lacks_status;
+    size_t settled; /* labels that --prefer page has dropped */
+    bool is_other;  /* it is of another sample, or its rows can't be told apart */
 
     /* What its rows have shown. */
     struct spot_match match;
@@ -52,13 +55,31 @@ struct typed_table {
     uint64_t most_undecided, least_decided; /* odds */
 };
 
-bool spot_is_table(struct slice text) {
-    text.bytes = num_min_size(text.bytes, TYPED_HEAD_BYTES);
-    return !sample_is_stamped(text) && scan_has(text, "subject") && scan_has(text, "status") &&
-           scan_has(text, "outcome");
+static bool typed_has_heading(struct slice text, const char *heading) {
+    return scan_has(slice_of(text.data, num_min_size(text.bytes, TYPED_HEAD_BYTES)), heading);
 }
 
+/* A person may have deleted all other columns. */
+static bool typed_has_outcomes(struct slice text) {
+    return !sample_is_stamped(slice_of(text.data, num_min_size(text.bytes, TYPED_HEAD_BYTES))) &&
+           typed_has_heading(text, "subject") && typed_has_heading(text, "outcome");
+}
+
+bool spot_is_table(struct slice text) { return typed_has_outcomes(text) && typed_has_heading(text, "status"); }
+
 /* Reading. */
+
+/* A spreadsheet saves 01 as 1. CREDIMUS_NO_ANSWER unless just one class is that number. */
+static int8_t typed_find_number(const struct spot_table *table, struct slice word) {
+    const double number = spot_read_number(word);
+    int8_t found = CREDIMUS_NO_ANSWER;
+    for (uint32_t c = 0; c < table->votes->all.classes_count; c++) {
+        if (spot_read_number(slice_of_text(table->votes->all.classes[c])) != number) continue;
+        if (found != CREDIMUS_NO_ANSWER) return CREDIMUS_NO_ANSWER;
+        found = (int8_t)c;
+    }
+    return found;
+}
 
 /* CREDIMUS_NO_ANSWER if it is none. */
 static int8_t typed_find_class(const struct spot_table *table, struct slice word) {
@@ -66,7 +87,7 @@ static int8_t typed_find_class(const struct spot_table *table, struct slice word
         if (slice_equal(spot_unmark(word), slice_of_text(table->votes->all.classes[c]))) return (int8_t)c;
     if (word.bytes == 0 || slice_equal(word, slice_of_text(SPOT_NO_CLASS))) return CREDIMUS_SPOT_NO_CLASS;
     const uint32_t class = vote_find(table->votes->predictions.hypotheses, word, PLAIN_NO_VOTE);
-    return (int8_t)(class != PLAIN_NO_VOTE ? (int)class : CREDIMUS_NO_ANSWER);
+    return (int8_t)(class != PLAIN_NO_VOTE ? (int)class : typed_find_number(table, word));
 }
 
 static uint64_t typed_read_odds(struct slice cell) {
@@ -89,6 +110,7 @@ static uint32_t typed_compare_row(struct typed_table *typed, const struct typed_
     if (table->fates == NULL || (typed->is_other && !typed->is_suspect)) return SPOT_NO_ROW;
     const uint32_t row = spot_match_row(&typed->match, label->subject);
     if (row == SPOT_NO_ROW) return row;
+    if (typed->lacks_status) is_checked = table->fates[row] == CREDIMUS_SPOT_CHECKED;
     typed->is_other |= typed->is_seen[row] || is_checked != (table->fates[row] == CREDIMUS_SPOT_CHECKED);
     typed->has_other_odds |= has_odds && label->odds != table->verdicts.odds[row];
     typed->is_seen[row] = true;
@@ -117,13 +139,26 @@ static void typed_take_verdict(struct typed_table *typed, struct typed_label lab
         typed_add(typed, label);
 }
 
+/* For a table without that column. */
+static const char *typed_status_now(const struct spot_table *table, uint32_t row) {
+    if (row == SPOT_NO_ROW) return "undecided";
+    if (table->fates[row] == CREDIMUS_SPOT_CHECKED) return "checked";
+    if (table->reviews[row] != CREDIMUS_NO_ANSWER) return "reviewed";
+    return table->fates[row] == CREDIMUS_SPOT_DECIDED ? "decided" : "undecided";
+}
+
 static void typed_take_row(struct typed_table *typed, const struct sheet *sheet, const struct sheet_row *row) {
-    const struct slice status = row->fields[TYPED_STATUS];
+    struct slice status = row->fields[TYPED_STATUS];
     struct typed_label label = {row->line, typed_read_odds(row->fields[TYPED_ODDS]), row->fields[TYPED_SUBJECT],
                                 row->fields[TYPED_OUTCOME], .kind = TYPED_GAP};
+    const bool has_odds =
+        sheet->has[TYPED_ODDS] &&
+        (label.odds > 0 || !(typed->lacks_status || slice_equal(status, slice_of_text("reviewed"))));
+    label.row = typed_compare_row(typed, &label, slice_equal(status, slice_of_text("checked")), has_odds);
+    if (typed->lacks_status) status = slice_of_text(typed_status_now(typed->table, label.row));
     const bool is_checked = slice_equal(status, slice_of_text("checked"));
-    const bool is_reviewed = label.odds == 0 && slice_equal(status, slice_of_text("reviewed"));
-    label.row = typed_compare_row(typed, &label, is_checked, sheet->has[TYPED_ODDS] && !is_reviewed);
+    const bool is_reviewed =
+        (label.odds == 0 || typed->lacks_status) && slice_equal(status, slice_of_text("reviewed"));
     const bool is_decided_now = label.row != SPOT_NO_ROW && typed->table->fates[label.row] == CREDIMUS_SPOT_DECIDED;
     if (is_checked || is_reviewed) {
         typed_take_answer(typed, label, is_checked);
@@ -204,8 +239,15 @@ static enum status typed_read_table(struct typed_table *typed, struct input *inp
     struct sheet sheet;
     struct sheet_row row;
     struct blame blame;
+    const bool is_utf8 = utf8_valid(slice_of(input->text, input->bytes));
     enum status status = sheet_open(input->text, input->bytes, typed_columns, TYPED_COLUMNS, &sheet, &blame);
-    if (status != STATUS_OK || memchr(sheet.has, false, TYPED_ODDS) != NULL) return STATUS_OK;
+    if (status != STATUS_OK || !sheet.has[TYPED_SUBJECT] || !sheet.has[TYPED_OUTCOME]) return STATUS_OK;
+    if (!is_utf8)
+        return importer_fail(
+            &typed->table->session->run.importer, STATUS_BAD_FORMAT,
+            "%s is not UTF-8, and may have labels that were typed in; save it again as \"CSV UTF-8\", or move it away",
+            input->name);
+    typed->lacks_status = !sheet.has[TYPED_STATUS];
     sheet.is_ragged = sheet.csv.is_lenient = true;
     for (uint32_t i = 0; i < sheet.width; i++)
         if (sheet.place[i] == TYPED_STATUS) sheet.key = i + 1;
@@ -324,25 +366,69 @@ static void typed_keep_new(struct typed_table *typed, bool is_outdated) {
         known_warn(table->session->warnings, "%s: answers that give way, in all: %zu", typed->name, dropped);
 }
 
-/* The table says what the page had when it was written, so only a reviewed row that was saved after the page's sheet can be retyped. */
-static enum status typed_take_over(const struct typed_table *typed, const struct typed_label *label,
-                                   bool is_outdated) {
+/* Whether a table has had just this for the row before the page changed it. A spreadsheet that was open all the while saves that again,
+ * and so does a person who goes back to it. Any other label was typed. */
+static bool typed_may_be_stale(const struct typed_table *typed, const struct typed_label *label) {
+    const struct spot_table *table = typed->table;
+    if (label->row == SPOT_NO_ROW || typed->is_other || label->kind == TYPED_ASIDE ||
+        table->fates[label->row] == CREDIMUS_SPOT_CHECKED)
+        return false;
+    const int8_t answer = typed_find_class(table, label->word), verdict = table->verdicts.answers[label->row];
+    const bool is_original = answer == (verdict >= 0 ? verdict : CREDIMUS_SPOT_NO_CLASS);
+    return (label->kind != TYPED_ERASED && spot_was_written(table, label->row, answer)) ||
+           (typed->lacks_status && label->kind == TYPED_ANSWER && is_original);
+}
+
+/* Drops those labels if the page is to be preferred, and refuses them unless the table is. */
+static enum status typed_settle_stale(struct typed_table *typed) {
+    struct spot_table *table = typed->table;
+    const struct slice preferred = slice_of_text(option_text(table->session->run.invocation, SPOT_PREFER, ""));
+    size_t kept = 0;
+    if (scan_is(preferred, "table")) return STATUS_OK;
+    for (size_t i = 0; i < typed->count; i++) {
+        const struct typed_label label = typed->labels[i];
+        if (!typed_may_be_stale(typed, &label)) {
+            typed->labels[kept++] = label;
+            continue;
+        }
+        const int8_t now = table->reviews[label.row];
+        if (typed->settled++ < TYPED_NAMED_MAX)
+            known_warn(
+                table->session->warnings, "%s:%" PRIu64 ": it has \"%.*s\" for \"%.*s\", which the page has %s%s%s",
+                typed->name, label.line, TYPED_SHOWN(label.word), TYPED_SHOWN(label.subject),
+                now == CREDIMUS_NO_ANSWER ? "withdrawn" : "changed to \"",
+                now == CREDIMUS_NO_ANSWER ? "" : spot_word(table->votes, now), now == CREDIMUS_NO_ANSWER ? "" : "\"");
+    }
+    typed->count = kept;
+    if (typed->settled == 0 || scan_is(preferred, "page")) return STATUS_OK;
+    const json_t *warnings = table->session->warnings;
+    const size_t first = json_array_size(warnings) - num_min_size(typed->settled, TYPED_NAMED_MAX);
+    known_print_warnings(&table->session->run.importer, table->session->warnings, first + 1);
+    return importer_fail(
+        &table->session->run.importer, STATUS_CONFLICT,
+        "%s. Such rows in all: %zu. If a spreadsheet was open while the page changed them, add --prefer page; if you have typed them back, --prefer table. Either takes over the table's other labels",
+        json_string_value(json_array_get(warnings, first)), typed->settled);
+}
+
+/* Only a row that a table has shown as reviewed can have been retyped. In any other, the table and the page have each got a label. */
+static enum status typed_take_over(const struct typed_table *typed, const struct typed_label *label) {
     struct spot_table *table = typed->table;
     char why[SPOT_WHY_BYTES];
     int8_t answer;
     TRY(typed_check(typed, label, &answer));
     const int8_t earlier = table->reviews[label->row];
-    const bool may_be_retyped = label->kind == TYPED_ANSWER && typed->is_suspect;
-    if (earlier != CREDIMUS_NO_ANSWER && (!may_be_retyped || is_outdated)) {
-        (void)snprintf(why, sizeof why, "but the page has \"%s\". Agree on one, and correct the table or %.512s%s",
-                       spot_word(table->votes, earlier), table->session->paths.of[SPOT_FILE_REVIEW],
-                       may_be_retyped ? ". If the table is right, just save it again" : "");
+    const bool is_retyped = (label->kind == TYPED_ANSWER && typed->is_suspect) || typed_may_be_stale(typed, label);
+    if (earlier != CREDIMUS_NO_ANSWER && !is_retyped) {
+        (void)snprintf(why, sizeof why, "but the page has \"%s\". Agree on one, and correct the table or %.512s",
+                       spot_word(table->votes, earlier), table->session->paths.of[SPOT_FILE_REVIEW]);
         return typed_refuse(typed, label, why);
     }
-    if (earlier != CREDIMUS_NO_ANSWER)
+    if (earlier != CREDIMUS_NO_ANSWER) {
         known_warn(table->session->warnings, "%s:%" PRIu64 ": \"%.*s\" replaces the page's \"%s\" for \"%.*s\"",
                    typed->name, label->line, TYPED_SHOWN(label->word), spot_word(table->votes, earlier),
                    TYPED_SHOWN(label->subject));
+        spot_forget_written(table, label->row, earlier);
+    }
     table->reviews[label->row] = answer;
     return STATUS_OK;
 }
@@ -370,11 +456,13 @@ enum status spot_spare_labels(struct spot_table *table, enum spot_file file, siz
     struct typed_table typed = {table, .name = old.name, .is_untouched = mark == SPOT_MARK_FITS,
                                 .is_suspect = mark == SPOT_MARK_LOST ||
                                               (mark == SPOT_MARK_IMPOSSIBLE && spot_has_page(table->session))};
-    enum status status = spot_is_table(slice_of(old.text, old.bytes)) ? typed_read_table(&typed, &old) : STATUS_OK;
+    enum status status =
+        typed_has_outcomes(slice_of(old.text, old.bytes)) ? typed_read_table(&typed, &old) : STATUS_OK;
     if (status == STATUS_OK) typed_keep_new(&typed, is_outdated);
     if (status == STATUS_OK && typed.count > 0 && ret_taken == NULL) status = typed_refuse_all(&typed, file);
+    if (status == STATUS_OK && ret_taken != NULL && typed.is_suspect) status = typed_settle_stale(&typed);
     for (size_t i = 0; i < typed.count && status == STATUS_OK; i++)
-        status = typed_take_over(&typed, &typed.labels[i], is_outdated);
+        status = typed_take_over(&typed, &typed.labels[i]);
     if (status == STATUS_OK && ret_taken != NULL) *ret_taken = typed.count;
     free(typed.labels);
     input_free(&old);
