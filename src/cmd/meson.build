@@ -47,7 +47,7 @@ cmd_library_sources = files(
   # Report from hosts.
   'report/allow.c', 'report/courier.c', 'report/from.c', 'report/listener.c', 'report/redirect.c', 'report/report.c', 'report/taken_back.c', 'report/unban.c',
   # Import files, follow feeds, export.
-  'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c',
+  'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c', 'import/nameless.c',
   'import/guide_options.c', 'import/layout_options.c', 'import/list_set_file.c', 'import/run_note.c', 'import/source.c',
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/doubts.c', 'verify/pinned.c', 'verify/trusting.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
@@ -69,6 +69,7 @@ cmd_library_sources = files(
   'spot/answers/spot_answers.c', 'spot/answers/spot_lacking.c',
   'spot/group/lapse.c', 'spot/group/spot_group.c', 'spot/group/spot_member.c',
   'spot/table/spot_match.c', 'spot/table/spot_reviews.c', 'spot/table/spot_table.c', 'spot/table/spot_typed.c',
+  'spot/table/spot_written.c',
   'spot/outputs/spot_figures.c', 'spot/outputs/spot_jury.c', 'spot/outputs/spot_report.c', 'spot/outputs/spot_results.c',
   'spot/outputs/spot_spare.c', 'spot/outputs/spot_view.c',
   'spot/page/spot_claims.c', 'spot/page/spot_desk.c', 'spot/page/spot_lookup.c', 'spot/page/spot_pictures.c',

@@ -2,6 +2,7 @@
 hypotheses, or by words that make an indicator."""
 
 import json
+from pathlib import Path
 
 from cluster import Cluster, Member
 
@@ -52,7 +53,7 @@ def writing_takes_a_whole_title(cluster: Cluster) -> None:
 
 def a_bare_number_needs_a_known_order(cluster: Cluster) -> None:
     fan = ask(cluster, 3, "Is the fan worn?", "--hypotheses", "sound,worn")
-    for bare in (("--llr", "7"), ("--probability", "0.999")):
+    for bare in (("--llr", "7"), ("--probability", "0.999"), ("--loglik", "7,0")):
         assert '"sound" first' in tell(cluster, 0, "Is the fan worn?", *bare, expect=1)
     for wrong in ("worn=7", "worn=7,fine=0", "worn=7,sound=0,fine=0"):
         assert "each of the question's hypotheses" in tell(cluster, 0, fan, "--loglik", wrong, expect=1)
@@ -64,6 +65,46 @@ def a_bare_number_needs_a_known_order(cluster: Cluster) -> None:
         ask(cluster, member, "Is the belt worn?", "--about", "belt", "--hypotheses", "worn,sound")
     for member, status in ((0, 0), (1, 1), (3, 0)):
         tell(cluster, member, "belt", "--llr", "7", expect=status)
+
+
+def so_does_one_on_a_standing_question_or_in_a_unit(cluster: Cluster) -> None:
+    gear = ask(cluster, 3, "Is the gear worn?", "--hypotheses", "sound,worn", "--standing", "--evidence", "own")
+    for member in range(4):
+        tell(cluster, member, gear, "--loglik", "worn=7,sound=0")
+    cluster.settle()
+    assert cluster.members[0].show(gear)["status"] == "decided"
+    again = ("Is the gear worn?", "--observation", "again", "--llr", "7")
+    assert '"sound" first' in cluster.run("tell", cluster.members[0].directory, *again, expect=1)
+    cluster.run("tell", cluster.members[3].directory, *again)
+    depth = ask(cluster, 3, "How deep is it?", "--tolerance", "0.5", "--unit", "ft")
+    assert 'unit, "ft"' in tell(cluster, 0, "How deep is it?", "--value", "3", expect=1)
+    tell(cluster, 0, "How deep is it?", "--value", "3", "--unit", "ft")
+    tell(cluster, 1, depth, "--value", "3")
+
+
+def a_file_needs_names_too(cluster: Cluster) -> None:
+    title, path = "Is the shaft worn?", Path(cluster.directory) / "evidence"
+    shaft = ask(cluster, 3, title, "--hypotheses", "sound,worn")
+
+    def imported(member: int, question: str, text: str, *options: str, expect: int = 0) -> str:
+        path.write_text(text)
+        where = cluster.members[member].directory
+        return cluster.run("import", where, str(path), "--question", question, *options, expect=expect)
+
+    for text in (
+        "observation,llr\nquiet,0\nhum,7\n",
+        "observation,probability\nhum,0.99\n",
+        "observation,loglik\nhum,7;0\n",
+        "observation,vote\nhum,1\n",
+        '{"observation": "hum", "loglik": [7, 0]}\n',
+    ):
+        assert '"sound" first' in imported(0, title, text, expect=1), text
+        imported(0, shaft, text, "--dry-run")
+        imported(3, title, text, "--dry-run")
+    imported(0, title, "observation,worn,sound\nhum,0.999,0.001\nquiet,0.5,0.5\n")
+    imported(1, title, "observation,vote,confidence\nhum,worn,0.999\n")
+    imported(2, title, "observation,p_worn\nhum,0.999\n")
+    cluster.wait_until(lambda: cluster.members[0].show(shaft)["outcome"] == "worn", "the names count")
 
 
 def taxii(member: Member) -> str:
@@ -90,6 +131,8 @@ def main() -> None:
         one_with_an_owner_is_joined_only_under_its_title(cluster)
         writing_takes_a_whole_title(cluster)
         a_bare_number_needs_a_known_order(cluster)
+        so_does_one_on_a_standing_question_or_in_a_unit(cluster)
+        a_file_needs_names_too(cluster)
         only_topics_make_indicators(cluster)
 
 

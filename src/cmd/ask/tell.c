@@ -1,10 +1,10 @@
 /* credimus tell: one piece of evidence, as a log-likelihood ratio, log-likelihoods, or a probability. */
 #include <stdio.h>
-#include <strings.h>
 #include <time.h>
 
 #include "base/check.h"
 #include "cmd/client/evidence.h"
+#include "cmd/client/find_question.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
@@ -123,28 +123,28 @@ static int tell_order_named(const struct invocation *invocation, const json_t *h
                      "--loglik must name each of the question's hypotheses and no other; `credimus show` lists them");
 }
 
-/* The asker has chosen the order of the hypotheses. An id pins that order, but a title or a subject does not. */
 static int tell_settle_order(const struct invocation *invocation, struct client *client, json_t *tell) {
-    const char *id = reply_text(tell, "question", NULL), *given = invocation->arguments[1];
     char path[64];
     struct reply reply;
-    const bool is_bare = option_given(invocation, OPTION_LLR) || option_given(invocation, OPTION_PROBABILITY);
-    if (id == NULL || !(tell_is_by_name(invocation) || (is_bare && strncasecmp(id, given, strlen(given)) != 0)))
-        return COMMAND_DONE;
-    (void)snprintf(path, sizeof path, "/v1/questions/%s?read=local", id);
+    (void)snprintf(path, sizeof path, "/v1/questions/%s?read=local", reply_text(tell, "question", ""));
     int code = client_get(client, path, &reply);
     if (code != COMMAND_DONE) return code;
-    const json_t *hypotheses = json_object_get(reply.json, "hypotheses");
-    if (tell_is_by_name(invocation))
-        code = tell_order_named(invocation, hypotheses, tell);
-    else if (json_is_string(json_array_get(hypotheses, 0)) && reply_text(reply.json, "topic", NULL) == NULL &&
-             strcmp(reply_text(reply.json, "status", ""), "open") == 0 &&
-             !json_is_true(json_object_get(reply.json, "asked_here")))
-        code = command_refuse(
-            invocation, status_name(STATUS_WRONG_HYPOTHESES),
-            "another member has chosen the order of these hypotheses, with \"%s\" first; name them, as in --loglik NAME=X,NAME=Y, or give the id %s",
-            screen_name(json_string_value(json_array_get(hypotheses, 0))), id);
+    code = tell_order_named(invocation, json_object_get(reply.json, "hypotheses"), tell);
     reply_free(&reply);
+    return code;
+}
+
+/* The member itself refuses a value where it wants hypotheses, and the other way round. */
+static int tell_check_nameless(const struct invocation *invocation, struct client *client, const char *id) {
+    json_t *belief;
+    if (option_given(invocation, OPTION_UNIT)) return COMMAND_DONE;
+    int code = find_question_of_another(client, invocation->arguments[1], id, &belief);
+    const bool is_value = option_given(invocation, OPTION_VALUE);
+    const json_t *number = json_object_get(belief, "number");
+    if (belief != NULL && (is_value ? reply_text(number, "unit", "")[0] != '\0' : !json_is_object(number)))
+        code = find_question_refuse_nameless(invocation, belief, "",
+                                             is_value ? "with --unit" : "as in --loglik NAME=X,NAME=Y");
+    json_decref(belief);
     return code;
 }
 
@@ -167,7 +167,10 @@ static int tell_post(const struct invocation *invocation, json_t *tell, const ch
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/evidence?ack=%s", ack);
     code = name_reading(client, tell);
-    if (code == COMMAND_DONE) code = tell_settle_order(invocation, client, tell);
+    const char *id = reply_text(tell, "question", NULL);
+    if (code == COMMAND_DONE && id != NULL)
+        code = tell_is_by_name(invocation) ? tell_settle_order(invocation, client, tell)
+                                           : tell_check_nameless(invocation, client, id);
     if (code == COMMAND_DONE) code = evidence_post(client, path, tell, &reply);
     if (code == COMMAND_DONE) {
         code = evidence_print_accepted(invocation, &reply, ack);

@@ -231,3 +231,48 @@ int find_question(const struct invocation *invocation, const char *text, char re
                           "no question matches \"%.80s\" by id, title or subject; list them with: credimus show %s",
                           text, invocation->arguments[0]);
 }
+
+/* An asker can try titles until the id begins with a short one, so a title or a subject is never taken for the start of the id. */
+static bool question_is_named_by_id(const json_t *belief, const char *given) {
+    return strlen(given) >= ID_DIGITS_MIN &&
+           strncasecmp(reply_text(belief, "question", ""), given, strlen(given)) == 0 &&
+           strcasecmp(reply_text(belief, "title", ""), given) != 0 &&
+           strcasecmp(reply_text(belief, "subject", ""), given) != 0;
+}
+
+/* One that has ended takes no report, and the member says so itself. */
+static bool question_takes_reports(const json_t *belief) {
+    return strcmp(reply_text(belief, "status", ""), "open") == 0 ||
+           json_is_object(json_object_get(belief, "standing"));
+}
+
+int find_question_of_another(struct client *client, const char *given, const char *id, json_t **ret_belief) {
+    char path[64];
+    struct reply reply;
+    *ret_belief = NULL;
+    if (strcasecmp(id, given) == 0) return COMMAND_DONE;
+    (void)snprintf(path, sizeof path, "/v1/questions/%s?read=local", id);
+    const int code = client_get(client, path, &reply);
+    if (code != COMMAND_DONE) return code;
+    if (question_takes_reports(reply.json) && !question_is_named_by_id(reply.json, given) &&
+        reply_text(reply.json, "topic", NULL) == NULL && !json_is_true(json_object_get(reply.json, "asked_here")))
+        *ret_belief = json_incref(reply.json);
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+int find_question_refuse_nameless(const struct invocation *invocation, const json_t *belief, const char *where,
+                                  const char *advice) {
+    const json_t *number = json_object_get(belief, "number");
+    const char *id = reply_text(belief, "question", ""),
+               *first = json_string_value(json_array_get(json_object_get(belief, "hypotheses"), 0));
+    if (json_is_object(number))
+        return command_refuse(
+            invocation, status_name(STATUS_BAD_VALUE),
+            "%sanother member has chosen this question's unit, \"%s\"; name yours, %s, or give the id %s", where,
+            screen_name(reply_text(number, "unit", "")), advice, id);
+    return command_refuse(
+        invocation, status_name(STATUS_WRONG_HYPOTHESES),
+        "%sanother member has chosen the order of these hypotheses, with \"%s\" first; name them, %s, or give the id %s",
+        where, screen_name(first != NULL ? first : ""), advice, id);
+}

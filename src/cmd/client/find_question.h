@@ -9,4 +9,12 @@
  * exit status. */
 int find_question(const struct invocation *invocation, const char *text, char ret_question[QUESTION_TEXT_BYTES]);
 
+/* Numbers without names take their meaning from the order of a question's hypotheses, or from its unit. `given` is how the user has named
+ * the question with that id. Unless that was the id, this member has asked it too, or it is a topic's, another member has chosen the
+ * meaning: `ret_belief` is then the question, which the caller frees, and otherwise NULL. */
+int find_question_of_another(struct client *client, const char *given, const char *id, json_t **ret_belief);
+/* Refuses such numbers. `where` may be empty, and `advice` says how to name the hypotheses or the unit. */
+int find_question_refuse_nameless(const struct invocation *invocation, const json_t *belief, const char *where,
+                                  const char *advice);
+
 #endif

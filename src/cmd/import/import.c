@@ -8,10 +8,12 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "cmd/client/evidence.h"
+#include "cmd/client/find_question.h"
 #include "cmd/command.h"
 #include "cmd/confined/broker.h"
 #include "cmd/import/convert_options.h"
 #include "cmd/import/layout_options.h"
+#include "cmd/import/nameless.h"
 #include "cmd/import/run_note.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
@@ -96,6 +98,7 @@ struct import {
     struct upload upload;
     struct engine_run run;
     json_t *beliefs; /* by question; null for one that could not be fetched */
+    json_t *foreign; /* that of --question, if another member has chosen what numbers without names mean there */
     struct tally tally;
     uint32_t certain_votes;
     struct delivery delivery;
@@ -547,9 +550,34 @@ static int import_show_layouts(struct import *import) {
     return status == STATUS_OK ? layout_options_save(&import->run) : layout_options_refuse(&import->run, status);
 }
 
+static int import_read_named(struct import *import, const char *format, struct upload_reading *reading) {
+    char where[CONFIG_PATH_BYTES];
+    struct upload other;
+    if (import->foreign == NULL) return read_lines(import, format, reading);
+    nameless_read(slice_of(import->input.text, import->input.bytes), strcmp(format, "csv") == 0, reading,
+                  import->foreign, &other);
+    const int code = read_lines(import, format, reading);
+    const uint64_t line = code == COMMAND_DONE ? nameless_find(&import->upload, &other, import->foreign) : 0;
+    upload_free(&other);
+    if (line == 0) return code;
+    (void)snprintf(where, sizeof where, "%.900s:%" PRIu64 ": ", import->input.name, line);
+    return find_question_refuse_nameless(import->invocation, import->foreign, where, "in the headings or the cells");
+}
+
+/* A pipe that stays open can't be checked before a part of it is sent. */
+static int import_find_foreign(struct import *import, const char *question) {
+    struct client *client = import->run.importer.client;
+    if (question == NULL || client == NULL) return COMMAND_DONE;
+    const int code = find_question_of_another(client, option_text(import->invocation, OPTION_QUESTION, ""), question,
+                                              &import->foreign);
+    if (import->foreign == NULL || !import->is_followed) return code;
+    return find_question_refuse_nameless(import->invocation, import->foreign, "",
+                                         "in a file instead of an open pipe");
+}
+
 static int import_send_file(struct import *import, const char *format, struct upload_reading *reading) {
     reading->spellings = json_object();
-    int code = read_lines(import, format, reading);
+    int code = import_read_named(import, format, reading);
     if (code == COMMAND_DONE) spellings_compare(&import->run.importer, import->topic, reading->spellings);
     json_decref(reading->spellings);
     reading->spellings = NULL;
@@ -587,6 +615,7 @@ static int import_calibrate(struct import *import, struct upload_reading *readin
 static int tell_lines(struct import *import, const char *format, const char *question) {
     struct upload_reading reading;
     int code = import_connect(import);
+    if (code == COMMAND_DONE) code = import_find_foreign(import, question);
     if (code == COMMAND_DONE) code = import_prepare_reading(import, question, &reading);
     if (code == COMMAND_DONE) code = import_calibrate(import, &reading);
     if (code == COMMAND_DONE)
@@ -637,6 +666,7 @@ static int import_work(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = run_with(&import, format, asked != NULL ? question : NULL);
     layout_options_end(&import.run);
     json_decref(import.beliefs);
+    json_decref(import.foreign);
     run_note_send(&(struct run_result){.is_plain_list = import.is_plain_list});
     return code;
 }
