@@ -96,6 +96,14 @@ def json_takes_any_name(cluster: Cluster) -> None:
     assert json.loads(run(cluster, "sim", "--seed", str(seed), "--seconds", "1", "--json")[0])["seed"] == seed
 
 
+def no_group_is_founded_that_would_halt(cluster: Cluster) -> None:
+    places = [["--no-address"]] * 3 + [["--address", f"192.0.2.{i}"] for i in (1, 2, 3)]
+    made = (run(cluster, "member", "new", f"f{i}", *place, "--json")[0] for i, place in enumerate(places))
+    cards = [json.loads(each)["card"] for each in made]
+    assert "at least 3 of the 5 need one" in run(cluster, "group", "new", "halts.json", *cards[:5], expect=1)[1]
+    run(cluster, "group", "new", "works.json", *cards[1:])
+
+
 def main() -> None:
     with Cluster(4) as cluster:
         the_help_fits_one_screen(cluster)
@@ -104,6 +112,7 @@ def main() -> None:
         a_source_says_what_changed(cluster)
         subjects_are_taken_as_meant(cluster)
         json_takes_any_name(cluster)
+        no_group_is_founded_that_would_halt(cluster)
 
 
 main()

@@ -173,6 +173,27 @@ def remedies_are_named() -> None:
         run("combine", *files, "--answers", write("t.csv", ["id", "truth"], [row]), *terms(5), expect=1, says=words)
 
 
+def verdicts_are_no_known_answers() -> None:
+    models = invent(4, 300)
+    combine, header = ["combine", *models.files(), *terms(20), "--answers"], ["subject", "status", "outcome"]
+    rows = [[f"q{i}", "decided", CLASSES[truth]] for i, truth in enumerate(models.truths[:100])]
+    run(*combine, write("t.csv", header, rows), expect=1, says="has verdicts, which are no known answers")
+    run(*combine, "t.csv", "--column", "truth=outcome", says="cases decided")
+    for row in rows[:50]:
+        row[1] = "checked"
+    run(*combine, write("t.csv", header, rows), says="only its checked cases are answers")
+
+
+def true_affirms_the_heading() -> None:
+    def combined(word: str, *options: str, expect: int = 0, says: str = "") -> str:
+        files = [write(f"j{i}.csv", ["id", "is_no"], [["a", word], ["b", "false"]]) for i in range(4)]
+        return run("combine", *files, "--hypotheses", "yes,no", *options, expect=expect, says=says)
+
+    for table in combined("true"), combined("yes", "--map", "is_no:yes=no"):
+        assert [row[2] for row in csv.reader(table.splitlines()[1:])] == ["no", "yes"], table
+    combined("yes", expect=1, says="may name a class, or answer the heading")
+
+
 def each_owner_has_known_cases_of_its_own() -> None:
     models, new = invent(4, 900, shares=(20, 20, 1)), range(800, 900)
     own = [range(200 * i, 200 * (i + 1)) for i in range(4)]
@@ -535,6 +556,8 @@ def main() -> None:
     combine_does_not_decide_on_drift()
     many_liars_are_picked_one_by_one()
     remedies_are_named()
+    verdicts_are_no_known_answers()
+    true_affirms_the_heading()
     each_owner_has_known_cases_of_its_own()
     nothing_flatters_a_model()
     subjects_stay_text()

@@ -139,6 +139,18 @@ static int name_group(struct founding *founding) {
     return COMMAND_DONE;
 }
 
+/* Members without an address can't connect to each other, so each of them hears only itself and those who have one. */
+static int group_check_reach(const struct founding *founding) {
+    uint32_t reachable = 0;
+    for (uint32_t i = 0; i < founding->count; i++) reachable += founding->group.addresses[i][0] != '\0';
+    const uint32_t needed = quorum_size(founding->count, founding->group.genesis.threshold) - 1;
+    if (reachable >= needed) return COMMAND_DONE;
+    return command_refuse(
+        founding->invocation, status_name(STATUS_CONFLICT),
+        "this group would halt although all run: members without an address can't connect to each other, so at least %u of the %u need one. Forward a port to more of them, and let those begin again with `credimus member new --address HOST`",
+        needed, founding->count);
+}
+
 static int group_write_founded(struct founding *founding, uint32_t vacant) {
     struct genesis *genesis = &founding->group.genesis;
     struct config_detail detail;
@@ -151,6 +163,8 @@ static int group_write_founded(struct founding *founding, uint32_t vacant) {
     if (status != STATUS_OK)
         return command_refuse(founding->invocation, status_name(status), "these members can't found a group: %s",
                               status_text(status));
+    const int code = group_check_reach(founding);
+    if (code != COMMAND_DONE) return code;
     genesis_chain(genesis, &founding->group.chain);
     roster_of(genesis, &founding->group.roster);
     status = group_file_write(founding->invocation->arguments[0], &founding->group, &detail);

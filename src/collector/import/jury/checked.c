@@ -16,9 +16,10 @@
 
 enum { CHECKED_SHOWN_BYTES = 80, CHECKED_HEAD_BYTES = 65536, CHECKED_TRUTH_COLUMN = 2 };
 
-/* Writes the checked cases of a spot check's table as plain answers, each on its old line, and counts them. There are none in any other
- * file, or in one to which the truth was added. */
-static enum status checked_copy_table(char *text, size_t bytes, FILE *out, size_t *count, struct blame *ret_blame) {
+/* Writes the checked cases of a spot check's table as plain answers, each on its old line, and counts them and its verdicts. There are
+ * none in any other file, or in one to which the truth was added. */
+static enum status checked_copy_table(char *text, size_t bytes, FILE *out, size_t *count, size_t *verdicts,
+                                      struct blame *ret_blame) {
     enum { SUBJECT, OUTCOME, STATUS, TRUTH, COLUMNS };
     static const struct sheet_column columns[COLUMNS] = {{{"subject"}}, {{"outcome"}}, {{"status"}}, {{"truth"}}};
     struct sheet sheet;
@@ -28,7 +29,8 @@ static enum status checked_copy_table(char *text, size_t bytes, FILE *out, size_
     if (memchr(sheet.has, false, TRUTH) != NULL || sheet.has[TRUTH]) return STATUS_OK;
     (void)fputs("subject,truth", out);
     for (uint64_t line = 1; (status = sheet_next(&sheet, &row, ret_blame)) == STATUS_OK;) {
-        if (!slice_equal(row.fields[STATUS], slice_of_text("checked"))) continue;
+        *verdicts += scan_is(row.fields[STATUS], "decided");
+        if (!scan_is(row.fields[STATUS], "checked")) continue;
         do (void)fputc('\n', out);
         while (++line < row.line);
         for (struct slice *cell = row.fields; cell <= &row.fields[OUTCOME]; cell++) {
@@ -44,21 +46,27 @@ static enum status checked_copy_table(char *text, size_t bytes, FILE *out, size_
 
 enum status checked_load_answers(struct importer *importer, const char *place, struct input *ret_input) {
     TRY(input_load_answers(importer, place, ret_input));
-    if (!scan_has(slice_of(ret_input->text, num_min_size(ret_input->bytes, CHECKED_HEAD_BYTES)), "one_in"))
+    if (!scan_has(slice_of(ret_input->text, num_min_size(ret_input->bytes, CHECKED_HEAD_BYTES)), "outcome"))
         return STATUS_OK;
     char *copy = malloc(ret_input->bytes), *text = NULL;
-    size_t bytes = 0, count = 0;
+    size_t bytes = 0, count = 0, verdicts = 0;
     struct blame blame = {0};
     CHECK(copy != NULL);
     FILE *out = stream_open(&text, &bytes);
-    const enum status status =
-        checked_copy_table(memcpy(copy, ret_input->text, ret_input->bytes), ret_input->bytes, out, &count, &blame);
+    const enum status status = checked_copy_table(memcpy(copy, ret_input->text, ret_input->bytes), ret_input->bytes,
+                                                  out, &count, &verdicts, &blame);
     MUST(fclose(out));
     free(copy);
     if (count > 0) input_free(ret_input);
     if (count == 0 || status != STATUS_OK) {
         free(text);
-        return count == 0 ? STATUS_OK : input_refuse(importer, ret_input->name, status, &blame, "");
+        if (count > 0) return input_refuse(importer, ret_input->name, status, &blame, "");
+        if (verdicts == 0 || guide_assigns(&importer->guide, COLUMN_TRUTH)) return STATUS_OK;
+        input_free(ret_input);
+        return importer_fail(
+            importer, STATUS_CONFLICT,
+            "%s has verdicts, which are no known answers, and no checked case; if a person has checked them all, add --column truth=outcome",
+            ret_input->name);
     }
     ret_input->text = text;
     ret_input->bytes = bytes;

@@ -65,6 +65,28 @@ static bool label_is_listed_abstention(const struct vote_layout *layout, struct 
     return layout->pinned != NULL && layouts_lists(json_object_get(layout->pinned, "abstain"), word);
 }
 
+/* Under a heading like "is_no", true says that of the heading's class, as 1 does, although the word is also a way to say yes. A cell
+ * that is the other class's very name could be meant either way. */
+static enum status label_follow_heading(const struct row_work *work, uint32_t column, const struct cell *cell,
+                                        uint32_t *class) {
+    const struct evidence_row *row = work->row;
+    const uint32_t affirmed = row->layout.classes[column];
+    const int truth = meaning_truth(cell->value);
+    if (row->layout.count != 2 || affirmed >= 2 || truth < 0 || *class == PLAIN_NO_VOTE ||
+        vote_is_numbered(row->terms.hypotheses) || guide_release(work->reading->guide) != RELEASE_LATEST)
+        return STATUS_OK;
+    const uint32_t meant = truth == 1 ? affirmed : 1 - affirmed;
+    if (meant == *class) return STATUS_OK;
+    if (vote_find_name(row->terms.hypotheses, cell->value) == PLAIN_NO_VOTE) {
+        *class = meant;
+        return STATUS_OK;
+    }
+    (void)advice_refuse(work->blame, cell, STATUS_CONFLICT,
+                        "may name a class, or answer the heading; say which class it is, as with ");
+    advice_map(work->blame, cell->column, cell->value, (const char *)row->layout.names[meant].data);
+    return STATUS_CONFLICT;
+}
+
 /* A name of a hypothesis is a vote, even "unknown". So is "failed" if failing is one of them. `cell` is after the user's rules. */
 static enum status label_interpret(const struct row_work *work, uint32_t column, struct cell cell,
                                    uint32_t *ret_class) {
@@ -156,11 +178,11 @@ enum status row_read_label(const struct row_work *work, uint32_t column, uint32_
     if (cell.value.bytes == 0 || (!is_mapped && label_is_mark(work, column))) return STATUS_OK;
     if (layout->is_exact && !is_mapped) return label_read_listed(work, column, cell, ret_class);
     *ret_class = label_find_exact(layout, cell.value);
-    if (*ret_class == PLAIN_NO_VOTE) {
-        TRY(label_interpret(work, column, cell, ret_class));
-        if (layout->pinned != NULL && !is_mapped && *ret_class != PLAIN_NO_VOTE)
-            return label_note_inexact(work, &cell, *ret_class);
-    }
+    const bool is_exact = *ret_class != PLAIN_NO_VOTE;
+    if (!is_exact) TRY(label_interpret(work, column, cell, ret_class));
+    if (!is_mapped) TRY(label_follow_heading(work, column, &cell, ret_class));
+    if (!is_exact && layout->pinned != NULL && !is_mapped && *ret_class != PLAIN_NO_VOTE)
+        return label_note_inexact(work, &cell, *ret_class);
     const uint32_t listed =
         layout->labels[column] != NULL ? label_find_listed(work->row, column, written.value) : *ret_class;
     if (listed == LABEL_LIST_UNKNOWN || listed == *ret_class) return STATUS_OK;

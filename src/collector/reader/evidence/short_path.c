@@ -374,6 +374,10 @@ static bool short_fits(const struct evidence_row *row, const struct upload_readi
 
 /* Whether each class's name is a label for it, whatever else a pinned layout lists. */
 static bool short_has_plain_labels(const struct evidence_row *row) {
+    for (uint32_t i = 0; i < row->record->count && row->layout.count == 2; i++)
+        if (row->roles[i] == COLUMN_VOTE && row->layout.classes[i] < 2 &&
+            meaning_truth(row->layout.names[row->layout.classes[i]]) == 0)
+            return false; /* under "is_no", the name "no" is not plain */
     for (uint32_t i = 0; i < row->record->count; i++)
         for (uint32_t h = 0; h < row->layout.count && row->layout.labels[i] != NULL && row->roles[i] == COLUMN_VOTE;
              h++)

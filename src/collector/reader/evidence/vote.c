@@ -174,7 +174,7 @@ uint32_t vote_affirmed(const json_t *hypotheses, struct slice name, bool is_stri
 }
 
 /* Beside the hypotheses 1 and 2, or 1 and -1, a 0 is not "false". */
-static bool vote_is_numbered(const json_t *hypotheses) {
+bool vote_is_numbered(const json_t *hypotheses) {
     for (uint32_t h = 0; h < json_array_size(hypotheses); h++)
         if (scan_only(vote_hypothesis(hypotheses, h), SCAN_DIGITS "-") &&
             meaning_truth(vote_hypothesis(hypotheses, h)) < 0)

@@ -24,6 +24,8 @@ struct slice vote_map(const struct guide *guide, struct column column, struct sl
 uint32_t vote_find_name(const json_t *hypotheses, struct slice word);
 /* The one that a label is for: by its name, by a word like it, or as true or false of the `affirmed` one of two. */
 uint32_t vote_find(const json_t *hypotheses, struct slice word, uint32_t affirmed);
+/* Whether digits name the hypotheses, and are no truth values. */
+bool vote_is_numbered(const json_t *hypotheses);
 /* The one that a word in a heading names. */
 uint32_t vote_find_class(const json_t *hypotheses, const struct guide *guide, struct slice word);
 /* The one of two that a heading speaks for in words: "fail_risk" and "not_pass" for fail. */
