@@ -95,13 +95,14 @@ def files():
 
 def check_program(program, environment):
     good, forged, genesis = files()
-    said = run(program, good, genesis, env=environment)
+    run(program, good, genesis, "lit", expect=UNEXPECTED, env=environment)  # a pool has no bound
+    said = run(program, "--allow-unpromised", good, genesis, env=environment)
     assert said == "Is the lamp of Cape Mist lit? lit: 3 of 4 signed, 2 would have had to lie\n", said
     for words, answer in [((good, genesis, "lit", "0.95"), HOLDS), ((good, genesis, "dark"), UNEXPECTED),
                           ((good, genesis, "lit", "0.96"), UNEXPECTED), ((good, genesis, "lit", "much"), MISUSE),
                           ((forged, genesis), INVALID), ((forged, genesis, "dark"), INVALID), ((genesis, genesis), INVALID),
                           ((good, good), MISUSE), ((good,), MISUSE)]:
-        run(program, *words, expect=answer, env=environment)
+        run(program, "--allow-unpromised", *words, expect=answer, env=environment)
 
 
 def main():
