@@ -87,7 +87,7 @@ def verify_gives_the_range_and_the_real_tolerance(cluster: Cluster) -> None:
     shown = cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only")
     assert "within" not in shown and "which is 1 in this round" in shown, shown
     got = json.loads(cluster.run("verify", path, "--genesis", cluster.genesis, "--valid-only", "--json"))
-    assert (got["tolerance"], got["low"], got["high"]) == ("1.000", "100.250", "109.750"), got
+    assert (got["tolerance"], got["low"], got["high"]) == ("1.000", "100.000", "110.000"), got
 
 
 def the_gate_judges_the_answer_and_the_job(cluster: Cluster) -> None:

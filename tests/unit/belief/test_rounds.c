@@ -164,11 +164,13 @@ static void rounds_test_draw_fleet(struct prng *prng, struct rounds_test_fleet *
                                         .liars = (uint32_t)prng_between(prng, 0, quorum_minority(n)),
                                         .least = INT64_MAX,
                                         .most = INT64_MIN};
-    fleet->context = (struct question_context){.members = n, .heads = n, .quorum = quorum_size(n, THRESHOLD_DEFAULT), .weights = fleet->weights};
+    fleet->context = (struct question_context){
+        .members = n, .heads = n, .quorum = quorum_size(n, THRESHOLD_DEFAULT), .weights = fleet->weights};
     for (uint32_t m = 0; m < n; m++) {
         const bool lies = m < fleet->liars;
         fleet->weights[m] = are_equal || lies ? HUBER_WEIGHT_ONE : (uint32_t)prng_between(prng, 1, HUBER_WEIGHT_ONE);
-        fleet->values[m] = truth + (lies ? prng_between(prng, lie_one_way ? reach / 2 : -reach, reach) : prng_between(prng, -spread, spread));
+        fleet->values[m] = truth + (lies ? prng_between(prng, lie_one_way ? reach / 2 : -reach, reach)
+                                         : prng_between(prng, -spread, spread));
         if (prng_chance(prng, 1, 8)) continue;
         (void)member_set_add(&fleet->heard, m);
         if (lies) continue;
@@ -188,11 +190,13 @@ static void no_liars_move_a_value_out_of_the_honest_readings(void **state) {
         rounds_test_draw_fleet(&prng, &fleet);
         (void)series_evaluate(&fleet.terms, RULES_HONEST_RANGE, &fleet.context, &fleet.heard, fleet.values, &all);
         (void)series_evaluate(&fleet.terms, RULES_HONEST_RANGE, &fleet.context, &fleet.honest, fleet.values, &own);
-        (void)series_evaluate(&fleet.terms, RULES_HONEST_RANGE - 1, &fleet.context, &fleet.heard, fleet.values, &before);
+        (void)series_evaluate(&fleet.terms, RULES_HONEST_RANGE - 1, &fleet.context, &fleet.heard, fleet.values,
+                              &before);
         const uint32_t lies = all.contributors - own.contributors;
         if (all.decided || own.contributors > lies) assert_true(fleet.least <= all.value && all.value <= fleet.most);
         if (!all.live.low_unbounded) assert_true(all.live.low <= all.value && all.value <= all.live.high);
-        if (!all.live.low_unbounded && lies <= all.live.turned) assert_true(all.live.low <= own.value && own.value <= all.live.high);
+        if (!all.live.low_unbounded && lies <= all.live.turned)
+            assert_true(all.live.low <= own.value && own.value <= all.live.high);
         decided += all.decided;
         outside_before += before.decided && (before.value < fleet.least || before.value > fleet.most);
     }
@@ -207,9 +211,11 @@ static void the_margin_of_a_held_value_holds(void **state) {
         struct rounds_test_fleet fleet;
         struct question_result first, second;
         rounds_test_draw_fleet(&prng, &fleet);
-        const int64_t tolerance = series_evaluate(&fleet.terms, RULES_NEWEST, &fleet.context, &fleet.heard, fleet.values, &first);
+        const int64_t tolerance =
+            series_evaluate(&fleet.terms, RULES_NEWEST, &fleet.context, &fleet.heard, fleet.values, &first);
         const int64_t lie = prng_chance(&prng, 1, 2) ? VALUE_MAX : -VALUE_MAX;
-        for (uint32_t turned = 1; turned < first.flip_margin; turned++) fleet.values[prng_between(&prng, 0, fleet.context.members - 1)] = lie;
+        for (uint32_t turned = 1; turned < first.flip_margin; turned++)
+            fleet.values[prng_between(&prng, 0, fleet.context.members - 1)] = lie;
         (void)series_evaluate(&fleet.terms, RULES_NEWEST, &fleet.context, &fleet.heard, fleet.values, &second);
         assert_true(llabs(first.value - second.value) <= tolerance);
     }

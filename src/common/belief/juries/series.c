@@ -28,7 +28,8 @@ struct series_round {
  * lies within the honest readings, whatever their weights. With k <= 2f, the middle readings take the place of those two.
  *
  * The readings here are the lowest `count`, after the highest `turned` have gone to minus infinity, which is INT64_MIN. */
-static int64_t series_hold(const struct series_round *round, int side, uint32_t count, uint32_t turned, int64_t location) {
+static int64_t series_hold(const struct series_round *round, int side, uint32_t count, uint32_t turned,
+                           int64_t location) {
     const struct huber_point *points = round->sides[side].points;
     if (round->liars == 0) return location;
     const uint32_t low = (uint32_t)num_min_u64(round->liars, (count - 1) / 2), high = count - 1 - low;
@@ -46,7 +47,8 @@ static int64_t series_low_without(const struct series_round *round, int side, ui
 /* or if their members lie. */
 static int64_t series_low_with_lies(const struct series_round *round, int side, uint32_t turned) {
     struct ratio low;
-    const int64_t location = margin_low(&round->sides[side], turned, &low) ? (int64_t)ratio_round(low, 1, 1) : INT64_MIN;
+    const int64_t location =
+        margin_low(&round->sides[side], turned, &low) ? (int64_t)ratio_round(low, 1, 1) : INT64_MIN;
     return series_hold(round, side, round->sides[side].count, turned, location);
 }
 
@@ -63,7 +65,9 @@ static struct question_interval series_without(const struct series_round *round,
     if (left_out >= round->sides[0].count)
         return (struct question_interval){.turned = left_out, .low_unbounded = true, .high_unbounded = true};
     if (left_out == 0) return (struct question_interval){.low = round->value, .high = round->value};
-    return (struct question_interval){.turned = left_out, .low = series_low_without(round, 0, left_out), .high = -series_low_without(round, 1, left_out)};
+    return (struct question_interval){.turned = left_out,
+                                      .low = series_low_without(round, 0, left_out),
+                                      .high = -series_low_without(round, 1, left_out)};
 }
 
 static bool series_survives_silence(const struct series_round *round, uint32_t members) {
@@ -107,7 +111,8 @@ int64_t series_evaluate(const struct topic_terms *terms, uint32_t rules, const s
     int64_t readings[MEMBERS_MAX];
     struct huber_point points[2][MEMBERS_MAX];
     struct huber_zeros zeros;
-    struct series_round round = {.tolerance = terms->terms.decide_at, .liars = rules >= RULES_HONEST_RANGE ? quorum_minority(n) : 0};
+    struct series_round round = {.tolerance = terms->terms.decide_at,
+                                 .liars = rules >= RULES_HONEST_RANGE ? quorum_minority(n) : 0};
     CHECK(context->members <= MEMBERS_MAX && q <= n);
     for (uint32_t m = 0; m < context->members; m++) {
         weights[m] = member_set_has(heard, m) ? context->weights[m] : 0;

@@ -199,7 +199,8 @@ bool rounds_evaluate(const struct machine *machine, const struct row *row, const
     if (topic_has_cases(terms)) return false;
     rounds_read(machine, row, extra, &round);
     if (topic_is_series(terms))
-        belief->tolerance = series_evaluate(terms, machine->setting.rules, &context, &round.heard, round.values, &result);
+        belief->tolerance =
+            series_evaluate(terms, machine->setting.rules, &context, &round.heard, round.values, &result);
     else
         jury_evaluate(terms, &context, strengths, round.values, &result);
     entry_fill_result(&machine->setting, &result, belief);
