@@ -4,6 +4,7 @@ manual_sources = meson.current_source_dir() / 'man'
 meson.add_install_script(manual, manual_sources, get_option('mandir') / 'man1')
 library_pages = files('man/credimus_arrays.3', 'man/credimus_backtest.3', 'man/credimus_batch.3', 'man/credimus_client.3',
   'man/credimus_decide.3', 'man/credimus_evidence.3',
+  'man/credimus_answers.3',
   'man/credimus_group_check.3', 'man/credimus_rely.3', 'man/credimus_report.3', 'man/credimus_spot_check.3', 'man/credimus_track.3', 'man/credimus_verify.3')
 install_man(library_pages)
 meson.add_install_script(files('../scripts/link-manual'), get_option('mandir') / 'man3', library_pages, install_tag: 'man')

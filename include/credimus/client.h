@@ -14,6 +14,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "credimus/answers.h"
 #include "credimus/evidence.h"
 #include "credimus/rely.h"
 #include "credimus/report.h"
@@ -226,6 +227,11 @@ struct credimus_following {
  * `count`  receives their number, from 1 to `capacity`; 0 on error */
 int credimus_client_follow(struct credimus_client *client, struct credimus_following *following, uint32_t wait_ms,
                            struct credimus_result *results, size_t capacity, size_t *count);
+
+/* The same for the answers that a topic's checkers have given, corrections included. An empty position is the oldest that the member
+ * has, and "0" the very first. `one_in` is not read, and `track` gets zeros. */
+int credimus_client_answers(struct credimus_client *client, struct credimus_following *following, uint32_t wait_ms,
+                            struct credimus_answer *answers, size_t capacity, size_t *count);
 
 /* Fetches and verifies the proof that the member at the place `author` has sent this report, and that the group has logged it. That
  * does not show that it counted: it may have come too late, or been retracted. credimus_trust_report reads the proof.

@@ -4,7 +4,8 @@
  *     topic_driver DIRECTORY|URL GENESIS TOPIC report ACK HYPOTHESIS...      subject, log-likelihoods
  *                                              answer|correct ACK            subject, truth
  *                                              vote ACK                      subject, vote [, odds [, gap]]
- *                                              follow POSITION CAPACITY WAIT_MS ONE_IN TIMEOUT_MS */
+ *                                              follow POSITION CAPACITY WAIT_MS ONE_IN TIMEOUT_MS
+ *                                              answers POSITION CAPACITY WAIT_MS */
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -83,6 +84,20 @@ static int topic_driver_follow(struct credimus_client *client, const char *topic
     return code;
 }
 
+static int topic_driver_answers(struct credimus_client *client, const char *topic, char **words) {
+    static struct credimus_answer answers[TOPIC_DRIVER_ROWS / 10] = {{.size = sizeof *answers}};
+    struct credimus_following following = {.size = sizeof following, .topic = topic};
+    size_t count;
+    (void)snprintf(following.position, sizeof following.position, "%s", words[1]);
+    const int code = credimus_client_answers(client, &following, topic_driver_number(words[3]), answers,
+                                             topic_driver_number(words[2]), &count);
+    for (const struct credimus_answer *one = answers; one < answers + count; one++)
+        printf("row\t%s\t%s\t%" PRId32 "\t%s\t%s\n", one->subject, one->truth, one->earlier, one->checkers,
+               one->position);
+    printf("followed\t%s\t\t0\n", following.position);
+    return code;
+}
+
 int main(int count, char **words) {
     const bool is_follow = count == 10 && strcmp(words[4], "follow") == 0;
     if (count < 6) return 2;
@@ -94,7 +109,9 @@ int main(int count, char **words) {
     const char *name;
     size_t item;
     int code = credimus_client_open(&options, &client);
-    if (code == 0)
+    if (code == 0 && count == 8 && strcmp(words[4], "answers") == 0)
+        code = topic_driver_answers(client, words[3], words + 4);
+    else if (code == 0)
         code = is_follow ? topic_driver_follow(client, words[3], words + 4)
                          : topic_driver_write(client, words[3], count - 4, words + 4);
     const char *sentence = credimus_client_error(client, &name, &item);

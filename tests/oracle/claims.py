@@ -364,7 +364,7 @@ def every_claim() -> Iterator[Case]:
             ("of another group", INVALID, make(replace(GROUP, name="others")), {}),
             ("with too few signatures", INVALID, without("\u2014", file), {}),
             ("with its topic's path cut", INVALID, without("topic-branch", file), {}),
-            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/9"), {}),
+            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/10"), {}),
             ("relabelled as version 4", INVALID, file.replace("certificate/2", "certificate/4"), {}),
             ("relabelled as version 3", INVALID, file.replace("certificate/2", "certificate/3"), {}),
             ("with later fields", HOLDS, make(grown), {}),

@@ -243,7 +243,7 @@ def named_cases() -> Iterator[Vector]:
 def versions() -> Iterator[Vector]:
     for name, file in {"a case": logged(), "a case in the state": in_state(), "a table": table(ROWS)}.items():
         yield from (vector(f"{name} as version {it}", as_version(it, file)) for it in (1, 2, 3, 5, 6, 7, 8))
-        yield vector(f"{name} as version 9", as_version(9, file), "not checked")
+        yield vector(f"{name} as version 10", as_version(10, file), "not checked")
     other = Group({}, logged=belief("fraud", "a.png\t0\t2\tdecided", 12, 1)).of_logged()
     yield vector("another verdict as version 4", as_version(4, other))
     yield from (vector(f"its table as version {it}", with_rows(as_version(it, other), ROWS)) for it in (2, 4))

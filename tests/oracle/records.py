@@ -36,6 +36,14 @@ def many(shape: object, most: int = 256) -> Judge:
     return lambda value: isinstance(value, list) and len(value) <= most and all(fits(one, shape) for one in value)
 
 
+def names(bytes_max: int) -> Judge:
+    return lambda value: (
+        fits(value, many(NAME))
+        and value == sorted(set(value), key=str.encode)
+        and sum(len(cbor.encode(name)) for name in value) <= bytes_max
+    )
+
+
 def with_later(shapes: list[object]) -> Judge:
     def judge(value: list[Any]) -> bool:
         return fits(value[: len(shapes)], shapes) and sum(len(cbor.encode(it)) for it in value[len(shapes) :]) <= 6144
@@ -75,12 +83,16 @@ TERMS_9 = [PRIOR, AMOUNT, range(1001), AMOUNT, COUNT, COUNT, COUNT, UINT, UINT]
 TERMS = (TERMS_9, [*TERMS_9, (1, lambda it: fits(it, [range(1, 10**6 + 1), UINT]) and it[1] <= it[0])])
 ONE_IN, ODDS = range(2, 10**6 + 1), range(2**32)
 CALIBRATED = [many(0), 0, 0, 0, 0, 0, 0, UINT, 0, ONE_IN, FLAG]
-TRACKED, TRACK_TERMS = (
-    [*CALIBRATED[:10], 0],
-    [NAME, range(1, 10**6 + 1), range(10**6, 3660 * 86400 * 10**6 + 1), range(1, 10**8 + 1)],
-)
-TRACK_RECORD = [TRACK_TERMS, POSITIVE, UINT, range(10**8 + 1), many([*[range(2**53)] * 6, range(101)])]
-REASONS = ["-", "no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit"]
+TRACKED, WITHIN, U53 = [*CALIBRATED[:10], 0], range(10**6, 3660 * 86400 * 10**6 + 1), range(2**53)
+PLAIN_TERMS = [NAME, range(1, 10**6 + 1), WITHIN, range(1, 10**8 + 1)]
+FULL_TERMS = [
+    names(768), range(1, 10**6 + 1), WITHIN, range(10**8 + 1), COUNT, names(4096), range(366 * 86400 + 1), UINT,
+    range(2**32),
+]  # fmt: skip
+TRACK_TERMS = (PLAIN_TERMS, lambda it: fits(it, FULL_TERMS) and are_full_terms(it))
+RECORD_13 = [PLAIN_TERMS, POSITIVE, UINT, range(10**8 + 1), many([*[U53] * 6, range(101)])]
+RECORD_14 = [TRACK_TERMS, POSITIVE, UINT, UINT, many([*[U53] * 6, VALUE, *[U53] * 4]), names(768), U53]
+REASONS = ["-", "no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit", "unseen_rival"]
 TOPIC_TERMS = (
     [many(text(128), 16), 6, UINT, range(4), TRACKED, TRACK_TERMS],
     [HYPOTHESES, 0, UINT, range(4), CALIBRATED, [0, []]],
@@ -143,6 +155,7 @@ SHAPES = {
     23: with_later([23, TOPIC_NAME, TOPIC_TERMS, UINT, HASH, UINT]),
     24: [24, *LINK.values(), U63, HASH, U63, U63, POSITIVE, bstr()],
     25: [*FINAL_CHECK.values()],
+    26: [26, *LINK.values(), U63, HASH, bstr()],
 }
 
 
@@ -153,6 +166,15 @@ def keeps_its_promise(belief: list[Any]) -> bool:
         rival < count and rival != belief[6],
         len(textbook) == count and max(textbook, default=None) == 0,
         belief[5] != 1 or lead >= decide_at,
+    ])  # fmt: skip
+
+
+def are_full_terms(terms: list[Any]) -> bool:
+    checkers, check_one_in, _, waiting_max, needed, stations, period, offset, restarts = terms
+    is_lone = len(checkers) == needed == 1
+    return all([
+        needed <= (len(checkers) or 256) and (is_lone or check_one_in == 1) and offset < max(period, 1),
+        not is_lone or not waiting_max or stations or period or restarts,
     ])  # fmt: skip
 
 

@@ -151,7 +151,7 @@ def kinds() -> Iterator[Case]:
     yield case("a report on another question", UNEXPECTED, GOOD, question="ff" * 16)
     yield case("a report on another observation", UNEXPECTED, GOOD, observation="hea")
     yield case("a list as a report", UNEXPECTED, Group({"threats": []}).of_list())
-    yield case("a report in a newer format", NOT_CHECKED, GOOD.replace("certificate/7", "certificate/9"))
+    yield case("a report in a newer format", NOT_CHECKED, GOOD.replace("certificate/7", "certificate/10"))
 
 
 def tampered() -> Iterator[Case]:

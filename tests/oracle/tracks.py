@@ -131,7 +131,7 @@ def tables() -> Iterator[Vector]:
 def versions() -> Iterator[Vector]:
     for name, file in {"a question": logged(), "a table of questions": table(ROWS)}.items():
         yield from (vector(f"{name} as version {version}", as_version(version, file)) for version in range(1, 8))
-        yield vector(f"{name} as version 9", as_version(9, file), "not checked")
+        yield vector(f"{name} as version 10", as_version(10, file), "not checked")
 
 
 def vectors() -> list[Vector]:

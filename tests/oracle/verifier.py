@@ -230,15 +230,15 @@ def check_signers(roster: Roster, members: list[list[Any]], signers: list[str], 
         demand(sum(it[9] == 0 for it in signed) >= roster.quorum, "step 8")
 
 
-def signed_state(lines: Lines, version: int, trusted: Roster) -> Signed:
+def signed_state(lines: Lines, version: int, trusted: Roster, row: str = "case") -> Signed:
     """Reads from the line `state` to the end of the file."""
     state_data, index = unbase64(lines.take("state")), number(lines.take("state-index"))
     proof = [digest(text) for text in lines.all("state-proof")]
     parameters_data, members_data = unbase64(lines.take("parameters")), [*map(unbase64, lines.all("member"))]
     roster, handovers = last_roster(lines, version, trusted)
     later, entries = ([], []) if version in (1, 7) else ([*map(unbase64, lines.all("later"))], lines.all("entry"))
-    has_table, calls = version == 5 or (version in (4, 8) and lines.has("after")), None
-    table = (number(lines.take("after")), digest(lines.take("after-hash")), lines.all("case")) if has_table else None
+    has_table, calls = version == 5 or (version in (4, 8, 9) and lines.has("after")), None
+    table = (number(lines.take("after")), digest(lines.take("after-hash")), lines.all(row)) if has_table else None
     if version == 5:
         start, runs = digest(lines.take("ballots-hash")), iter(lambda: lines.has("jurors"), False)
         calls = start, [(lines.take("jurors"), lines.all("ballots")) for _ in runs]
@@ -276,6 +276,8 @@ class Topic:
     cases: list[int] | None = None  # from rules 10 on
     may_be_early: bool = False
     checks_ended: int = 0
+    is_tracked: bool = False
+    track: list[Any] | None = None  # the field after the cases, from rules 14 on
 
 
 def checks_ended(later: list[Any]) -> int:
@@ -293,9 +295,10 @@ def topic_in(signed: Signed, text: str, path: Path) -> Topic:
     demand(trie_has(signed.state[8], key_of(name), unbase64(text), path), "the topic's path")
     if later and records.fits(later[0], ["cases", *[lambda _: True] * 5]):
         demand(len(terms[4]) == 11 and records.fits(later[0], records.CASES_FIELD), "a jury's cases")
-        return Topic(
+        jury = Topic(
             name, terms[0], False, root, count, False, None, later[0][2:], later[0][1][1] == 1, checks_ended(later)
         )
+        return replace(jury, is_tracked=terms[1] == 6, track=later[1] if later[1:] else None)
     if not later or not records.fits(later[0], ["list", lambda _: True, lambda _: True]):
         return Topic(name, terms[0], terms[1] == 1, root, count, False, None)
     demand(terms[1] == 1 and records.fits(later[0], records.LIST_FIELD), "a list's terms")
@@ -340,8 +343,18 @@ def entry_in(topic: Topic, subject: str, text: str, path: Path) -> Entry:
 
 
 @dataclass(frozen=True)
+class Answer:
+    question: str
+    number: int
+    verdict: str
+    answer: str
+    earlier: str
+    checkers: list[str]
+
+
+@dataclass(frozen=True)
 class Claim:
-    kind: str  # question, calibration, subject, absence, list, table, spot check or report
+    kind: str  # question, calibration, subject, absence, list, table, answers, spot check or report
     signed: Signed
     belief: list[Any] = field(default_factory=list)
     topic: Topic | None = None
@@ -350,6 +363,9 @@ class Claim:
     caseload: list[int] | None = None  # pending, lapsed, and sealed after a table
     late: list[Any] | None = None  # each roll call's number of ballots, and how many may lack late ones
     author: str | None = None
+    present: list[Any] | None = None  # the topic's track record as it is now
+    has_ended: bool = False
+    answers: list[Answer] = field(default_factory=list)
 
     @property
     def height(self) -> int:
@@ -392,7 +408,8 @@ def belief_in(signed: Signed, data: bytes, *kinds: int) -> list[Any]:
 
 def a_question(data: bytes, lines: Lines, version: int, roster: Roster) -> Claim:
     index, proof = number(lines.take("index")), [digest(text) for text in lines.all("proof")]
-    questions = number(lines.take("questions")) if lines.has("questions") else None
+    present = present_lines(lines) if version == 9 else None
+    questions = number(lines.take("questions")) if not present and lines.has("questions") else None
     signed = signed_state(lines, version, roster)
     belief = belief_in(signed, data, *((12, 18) if questions is None else (14,)))
     size, root = (signed.size, signed.root) if questions is None else (questions, signed.state[4])
@@ -402,7 +419,7 @@ def a_question(data: bytes, lines: Lines, version: int, roster: Roster) -> Claim
         return Claim("calibration", signed, belief)
     standing = belief[19][1] if len(belief) > 19 else None
     demand(belief[0] == 14 or not standing or standing[1] == 1, "a verdict that is still current")
-    return Claim("question", signed, belief)
+    return with_present(Claim("question", signed, belief), present) if present else Claim("question", signed, belief)
 
 
 def a_subject(data: bytes, lines: Lines, version: int, roster: Roster) -> Claim:
@@ -415,6 +432,9 @@ def a_subject(data: bytes, lines: Lines, version: int, roster: Roster) -> Claim:
     if topic and topic.witnesses and own.has("found"):
         entries[subject] = entry_in(topic, subject or "", *own.with_path("found"))
         demand(own.at == len(own.file), "nothing after the subject's entry")
+    if version == 9:
+        demand(topic, "an open question's topic")
+        return Claim("subject", signed, belief, topic, subject, present=present_of(topic)[0])
     return Claim("subject", signed, belief, topic, subject, entries)
 
 
@@ -443,22 +463,142 @@ def an_absence(topic_lines: tuple[str, Path], lines: Lines, version: int, roster
     return Claim("absence", signed, topic=topic, subject=subject, entries=entries)
 
 
-def check_track(question: list[Any]) -> None:
+def check_record(record: list[Any], hypotheses: int) -> None:
+    terms, _, _, waiting, counts, *more = record
+    demand(len(counts) == hypotheses and not any(terms[5:6]), "a record's counts and terms")
+    demand(all(wrong + right <= answered for answered, wrong, right, *_ in counts), "possible counts")
+    demand(sum(it[1] for it in counts) == sum(it[3] for it in counts), "possible counts")
+    if not more:
+        demand(sum(it[4] for it in counts) <= waiting, "possible counts")
+        return
+    demand(sum(it[4] + it[7] for it in counts) == waiting, "possible counts")
+    demand(all(it[7] <= it[10] and it[6] >= -it[10] for it in counts), "possible stakes")
+
+
+def check_trusted(terms: list[Any], trusted: list[str], members: int) -> None:
+    faulty = (members - 1) // 3
+    checkers, needed = ([terms[0]], 1) if len(terms) == 4 else (terms[0], terms[4])
+    demand(not 0 < needed <= faulty or set(checkers) <= set(trusted), "checkers who can answer alone are trusted")
+
+
+def check_stakes(counts: list[list[int]], call: int, one_in: int) -> None:
+    _, _, _, mistaken, overdue, forfeited, credit, awaited, excused, confirmed, staked = counts[call]
+    demand(confirmed >= 4 * (mistaken + overdue + forfeited + excused + awaited + 1), "enough confirmed calls")
+    demand(credit >= max(20, 4 * (staked + 1)), "credit for the stakes")
+    demand(all(it[0] >= one_in for rival, it in enumerate(counts) if rival != call), "rivals that have been seen")
+
+
+def check_track(question: list[Any], version: int) -> None:
     _, is_sealed, *sealed_at = question[19][1]
     if not is_sealed:
         return
-    demand(question[0] == 12 and records.fits(question[27:28], [records.TRACK_RECORD]), "a track record")
-    (*_, waiting_max), *since, waiting, counts = question[27]
-    demand(len(counts) == len(question[3]) and all(a <= b for a, b in zip(since, sealed_at, strict=True)), "its record")
-    answered, wrong, right, mistaken, overdue, forfeited, credit = zip(*counts, strict=True)
-    demand(all(wrong[h] + right[h] <= answered[h] for h in range(len(counts))), "possible counts")
-    demand(sum(wrong) == sum(mistaken) and sum(overdue) <= waiting, "possible counts")
+    shapes = (records.RECORD_13, records.RECORD_14) if version == 9 else records.RECORD_13
+    demand(question[0] == 12 and records.fits(question[27:28], [shapes]), "a track record")
+    check_record(question[27], len(question[3]))
+    terms, began, began_us, waiting, counts, *stakes = question[27]
+    demand(began <= sealed_at[0] and began_us <= sealed_at[1], "a record that is older than its verdict")
+    if stakes:
+        check_trusted(terms, stakes[0], question[25])
     if question[5] != 1:
         return
-    demand(credit[question[6]] >= 50 and waiting < waiting_max, "credit, and room to wait")
-    for rival in set(range(len(counts))) - {question[6]}:
-        unconfirmed = sum(overdue) + sum(forfeited) - overdue[rival] - forfeited[rival]
-        demand((wrong[rival] + unconfirmed) * question[20][9] <= answered[rival] + unconfirmed, "the bound")
+    call, one_in = question[6], question[20][9]
+    demand(not 0 < terms[3] <= waiting, "room to wait")
+    if stakes:
+        check_stakes(counts, call, one_in)
+    else:
+        demand(counts[call][6] >= 50, "credit")
+    for rival in set(range(len(counts))) - {call}:
+        unconfirmed = sum(it[4] + it[5] for other, it in enumerate(counts) if other != rival)
+        demand((counts[rival][1] + unconfirmed) * one_in <= counts[rival][0] + unconfirmed, "the bound")
+
+
+# The present of a topic of questions
+
+
+@dataclass(frozen=True)
+class PresentLines:
+    topic: tuple[str, Path] | None
+    absence: tuple[Any, ...] = ()
+    answers: tuple[bytes, int, list[bytes]] | None = None
+
+
+def present_lines(lines: Lines) -> PresentLines:
+    if not lines.has("topic"):
+        demand(len(absence := lookup_lines(lines)) == 3, "a topic, or its absence")
+        return PresentLines(None, absence)
+    topic = lines.with_path("topic")
+    if not lines.has("answers"):
+        return PresentLines(topic)
+    data, index = unbase64(lines.take("answers")), number(lines.take("answers-index"))
+    return PresentLines(topic, (), (data, index, [*map(digest, lines.all("answers-proof"))]))
+
+
+def present_of(topic: Topic) -> tuple[list[Any], bytes]:
+    """The track record, and the hash of the list of answers."""
+    demand(topic.is_tracked and records.fits(topic.track, ["track", records.RECORD_14, records.HASH]), "a present")
+    _, record, running = topic.track
+    check_record(record, len(topic.hypotheses))
+    return record, running
+
+
+def answer(text: str, hypotheses: int) -> Answer:
+    demand(text.count("\t") >= 6, "an answer's columns")
+    question, case, verdict, given, earlier, seconds, *checkers = text.split("\t")
+    truths = [*map(str, range(hypotheses))]
+    demand(re.fullmatch("[0-9a-f]{32}", question) and number(case) > 0 and verdict in [*truths, "-"], "an answer")
+    demand(given in [*truths, "?", "outage"] and earlier in {*truths, "?", "outage", "-"} - {given}, "an answer")
+    demand(number(seconds) in records.SECONDS and records.fits(checkers, records.many(records.NAME)), "an answer")
+    return Answer(question, int(case), verdict, given, earlier, checkers)
+
+
+def logged_answers(
+    signed: Signed, topic: Topic, data: bytes, index: int, proof: list[bytes]
+) -> tuple[int, bytes, list[str]]:
+    """Where a record's rows begin, and the rows."""
+    demand(readers.walk(leaf(data), index, signed.size, proof) == signed.root, "the answers' proof")
+    _, name, first_height, _, _, _, before, running, rows = records.read(data, 26)
+    demand([name, first_height] == [topic.name, topic.cases[0]] and rows.endswith(b"\n"), "the topic's own answers")
+    return before, running, Lines(rows).rest().split("\n")[:-1]
+
+
+def with_present(claim: Claim, present: PresentLines) -> Claim:
+    signed, verdict = claim.signed, claim.belief
+    demand(records.is_case(verdict) and not (signed.table and present.answers), "a question, or a table")
+    if not present.topic:
+        demand(trie_lacks(signed.state[8], key_of(verdict[22]), *present.absence), "the topic's absence")
+        return replace(claim, has_ended=True)
+    topic = topic_in(signed, *present.topic)
+    demand(topic.name == verdict[22], "the question's topic")
+    if not topic.is_tracked or topic.cases[0] > verdict[19][1][2]:
+        demand(not present.answers, "no answer from a later topic")
+        return replace(claim, has_ended=True)
+    claim = replace(claim, topic=topic, present=present_of(topic)[0])
+    if not present.answers:
+        return claim
+    rows = [answer(text, len(verdict[3])) for text in logged_answers(signed, topic, *present.answers)[2]]
+    own = [it for it in rows if records.fits(verdict[26][:1], [it.number]) and it.question == verdict[1].hex()]
+    demand(own, "the question's own answer")
+    return replace(claim, answers=own[-1:])
+
+
+def a_list_of_answers(lines: Lines, roster: Roster) -> Claim:
+    present, signed = present_lines(lines), signed_state(lines, 9, roster, "answer")
+    demand(signed.table and signed.roster.rules >= 14, "a list of answers")
+    topic, (after, running, texts), answers = topic_in(signed, *present.topic), signed.table, []
+    record, newest = present_of(topic)
+    for subject, _, text in (it.partition("\t") for it in texts):
+        answers.append(answer(text, len(topic.hypotheses)))
+        named = sha256(f"credimus/question/3{topic.name}\n{subject}".encode())[:16].hex()
+        demand(not subject or (records.SUBJECT(subject) and answers[-1].question == named), "an answer's subject")
+        running = sha256(running, text.encode())
+    until = after + len(texts)
+    end = (record[6], newest) if until else (0, ZEROS)
+    if present.answers:
+        before, start, rows = logged_answers(signed, topic, *present.answers)
+        rows = rows[: max(0, until - before)]
+        end = before + len(rows), functools.reduce(sha256, map(str.encode, rows), start)
+    demand(after <= record[6] and (until, running) == end, "all answers")
+    return Claim("answers", signed, topic=topic, present=record, answers=answers)
 
 
 def check_row(text: str, classes: int, is_tracked: bool) -> None:
@@ -511,7 +651,7 @@ def jury_in(signed: Signed, name: str) -> Topic | None:
 
 
 def caseload_of(claim: Claim, end: int) -> list[int] | None:
-    if not (topic := jury_in(claim.signed, claim.belief[22])):
+    if claim.has_ended or not (topic := claim.topic or jury_in(claim.signed, claim.belief[22])):
         return None
     since, sealed, *missing = topic.cases or [0, 0]
     return [*missing, sealed - end] if since <= claim.belief[19][1][2] and sealed >= end else None
@@ -628,19 +768,22 @@ def a_report(lines: Lines, roster: Roster) -> Claim:
 
 def certificate(lines: Lines, roster: Roster) -> Claim:
     """Checks all but the entries of a list."""
-    version = lines.version("certificate", 8)
+    version = lines.version("certificate", 9)
     if version == 7:
         return a_report(lines, roster)
     if version == 6:
         return a_spot_check(lines, roster)
+    if version == 9 and lines.has("topic"):
+        return a_list_of_answers(lines, roster)
     if version != 3 and lines.has("belief"):
         data = unbase64(lines.take("belief"))
         claim = (a_question if version == 1 or lines.has("index") else a_subject)(data, lines, version, roster)
         demand((version >= 4) == records.is_case(claim.belief), "the version of a case")
-        demand((version == 8) == (claim.belief[0] != 18 and claim.belief[4] == 6), "the version of a question")
-        if version == 8:
-            check_track(claim.belief)
-        if version in (4, 8) and claim.kind == "question" and not claim.signed.table:
+        demand((version >= 8) == (claim.belief[0] != 18 and claim.belief[4] == 6), "the version of a question")
+        if version >= 8:
+            demand((version == 9) == (claim.signed.roster.rules >= 14), "the version of the group's rules")
+            check_track(claim.belief, version)
+        if version in (4, 8, 9) and claim.kind == "question" and not claim.signed.table:
             check_jurors(claim)
         return a_table(claim, *claim.signed.table) if claim.signed.table else claim
     demand(version in (2, 3), "the version of a topic")

@@ -3,7 +3,7 @@
 if get_option('python')
   subdir_done()
 endif
-session_lib = static_library('session', 'batches.c', 'opening.c', 'reads.c', 'requests.c', 'results.c', 'session.c', 'writes.c',
+session_lib = static_library('session', 'answers.c', 'batches.c', 'opening.c', 'reads.c', 'requests.c', 'results.c', 'session.c', 'writes.c',
   '../../verify/library/check.c', include_directories: wing_includes, dependencies: client_dep)
 session_dep = declare_dependency(link_with: session_lib, include_directories: wing_includes,
   dependencies: [client_dep, library_dep, arrays_dep])

@@ -1,34 +1,19 @@
 /* Follows a topic's results through the tables of its docket. The member's stream of verdicts only says when to fetch the next table.
  *
  * Invariant: every result is a row of a verified table that begins at the caller's position, so none is forged, skipped or repeated. */
+#include "session/results.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/num.h"
-#include "session/reads.h"
 #include "verifier/judge.h"
-#include "wire/certificate.h"
 
-enum { RESULTS_PATH_BYTES = 256, RESULTS_CURSOR_BYTES = 64, RESULTS_TABLE_ROWS_MAX = 1000000 };
+enum { RESULTS_TABLE_ROWS_MAX = 1000000 };
 /* The sizes of these structs in the first release. */
 #define RESULTS_FOLLOWING_BYTES sizeof(struct credimus_following)
 #define RESULTS_RESULT_BYTES    sizeof(struct credimus_result)
-
-struct results_call {
-    struct credimus_following following;
-    uint8_t *results;
-    size_t stride, capacity, count;
-    char cursor[RESULTS_CURSOR_BYTES]; /* in the member's log, from before the last look */
-    uint64_t behind_since_ms;          /* since when the member has not known the position; 0: it does */
-    struct reply table;
-    struct certificate parts;
-    struct credimus_track track;
-};
-
-static bool results_is_refused(const struct credimus_client *client, enum status why) {
-    return client->outcome.code == CREDIMUS_E_REFUSED && strcmp(client->outcome.name, status_name(why)) == 0;
-}
 
 /* The member's log. */
 
@@ -136,7 +121,7 @@ static int results_judge(struct credimus_client *client, struct results_call *ca
 }
 
 /* A member that has just started, or is not the one that gave the position, may have yet to catch up. */
-static int results_explain(struct credimus_client *client, struct results_call *call) {
+int results_explain(struct credimus_client *client, struct results_call *call) {
     if (results_is_refused(client, STATUS_NOT_FOUND))
         return session_quote(client, CREDIMUS_E_PRUNED, call->table.json);
     const bool is_at_start = call->following.position[0] == '0' || call->following.position[0] == 'n';
@@ -169,13 +154,13 @@ static int results_look(struct credimus_client *client, void *context) {
 static int results_await(struct credimus_client *client, struct results_call *call, uint32_t wait_ms) {
     const uint64_t until_ms = client_now_ms() + wait_ms;
     for (;;) {
-        int code = requests_await(client, 0, results_look, call);
+        int code = requests_await(client, 0, call->source->look, call);
         uint64_t left_ms = until_ms - num_min_u64(client_now_ms(), until_ms);
         if (code != 0 && client->outcome.hope != SESSION_HOPELESS && left_ms > 0)
-            code = requests_await(client, (uint32_t)left_ms, results_look, call);
+            code = requests_await(client, (uint32_t)left_ms, call->source->look, call);
         if (code != 0 || call->count > 0) return code;
         left_ms = until_ms - num_min_u64(client_now_ms(), until_ms);
-        if (left_ms > 0) code = requests_await(client, (uint32_t)left_ms, results_listen, call);
+        if (left_ms > 0) code = requests_await(client, (uint32_t)left_ms, call->source->listen, call);
         if (code != 0 && code != CREDIMUS_E_TIMEOUT) return code;
         if (client_now_ms() >= until_ms) return session_not_yet(client, "there is no new result yet");
     }
@@ -188,11 +173,13 @@ static int results_take_arguments(struct credimus_client *client, const struct c
     SESSION_TRY(
         session_take_struct(client, "following", given, RESULTS_FOLLOWING_BYTES, following, sizeof *following));
     SESSION_TRY(session_check_topic(client, following->topic));
-    if (following->position[0] == '\0') memcpy(following->position, "0", sizeof "0");
+    if (following->position[0] == '\0')
+        (void)snprintf(following->position, sizeof following->position, "%s", call->source->start);
     const struct slice position =
         slice_of(following->position, strnlen(following->position, sizeof following->position));
     if (position.bytes == sizeof following->position ||
-        (strcmp(following->position, "now") != 0 && docket_position_number(position, &number) != STATUS_OK))
+        (position.bytes > 0 && strcmp(following->position, "now") != 0 &&
+         docket_position_number(position, &number) != STATUS_OK))
         return session_say(client, CREDIMUS_E_ARGUMENT,
                            "position: expected that of a result, \"now\", or nothing for the start");
     if (call->results == NULL || call->capacity == 0)
@@ -200,7 +187,7 @@ static int results_take_arguments(struct credimus_client *client, const struct c
     if (following->certificate != NULL && following->certificate_size == NULL)
         return session_say(client, CREDIMUS_E_ARGUMENT, "certificate_size: it is NULL");
     memcpy(&call->stride, call->results, sizeof call->stride);
-    if (call->stride >= RESULTS_RESULT_BYTES && call->stride <= SESSION_STRUCT_BYTES_MAX) return 0;
+    if (call->stride >= call->source->row_bytes && call->stride <= SESSION_STRUCT_BYTES_MAX) return 0;
     return session_say(client, CREDIMUS_E_ARGUMENT, "results: set the size of the first to its sizeof, not %zu",
                        call->stride);
 }
@@ -213,14 +200,16 @@ static void results_hand_over(struct results_call *call) {
     *following->certificate = session_hand_over(&call->table);
 }
 
-int credimus_client_follow(struct credimus_client *client, struct credimus_following *following, uint32_t wait_ms,
-                           struct credimus_result *results, size_t capacity, size_t *count) {
+int results_follow(struct credimus_client *client, const struct results_source *source,
+                   struct credimus_following *following, uint32_t wait_ms, void *results, size_t capacity,
+                   size_t *count) {
     if (count != NULL) *count = 0;
     SESSION_TRY(session_begin(client));
     if (count == NULL) return session_say(client, CREDIMUS_E_ARGUMENT, "count: it is NULL");
     struct results_call *call = calloc(1, sizeof *call);
     if (call == NULL) return session_lack_memory(client);
-    call->results = (uint8_t *)results;
+    call->source = source;
+    call->results = results;
     call->capacity = num_min_size(capacity, RESULTS_TABLE_ROWS_MAX);
     int code = results_take_arguments(client, following, call);
     if (code == 0) {
@@ -232,4 +221,10 @@ int credimus_client_follow(struct credimus_client *client, struct credimus_follo
     reply_free(&call->table);
     free(call);
     return code;
+}
+
+int credimus_client_follow(struct credimus_client *client, struct credimus_following *following, uint32_t wait_ms,
+                           struct credimus_result *results, size_t capacity, size_t *count) {
+    static const struct results_source docket = {results_look, results_listen, RESULTS_RESULT_BYTES, "0"};
+    return results_follow(client, &docket, following, wait_ms, results, capacity, count);
 }

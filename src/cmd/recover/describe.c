@@ -8,6 +8,7 @@
 #include "standing/dissent.h"
 #include "text/text.h"
 #include "wire/juries/group_check.h"
+#include "wire/questions/answer_list.h"
 #include "wire/renewal.h"
 
 enum { QUANTUM_DIGITS = 9 };
@@ -489,6 +490,29 @@ static json_t *describe_check_json(struct slice leaf) {
                      (int)group_check_cases(&check), "stage", check_stage_name(check.stage));
 }
 
+static uint64_t describe_count_answers(const struct answer_record *record) {
+    uint64_t count = 0;
+    for (size_t i = 0; i < record->rows.bytes; i++) count += record->rows.data[i] == '\n';
+    return count;
+}
+
+static bool describe_print_answers(FILE *out, const struct roster *roster, struct slice leaf) {
+    struct answer_record record;
+    (void)roster;
+    if (answer_record_read(leaf, &record) != STATUS_OK) return false;
+    const unsigned long long before = record.before.number;
+    (void)fprintf(out, "answers %llu to %llu of %s\n", before + 1, before + describe_count_answers(&record),
+                  record.link.topic);
+    return true;
+}
+
+static json_t *describe_answers_json(struct slice leaf) {
+    struct answer_record record;
+    if (answer_record_read(leaf, &record) != STATUS_OK) return NULL;
+    return json_pack("{s:s, s:s, s:I, s:I}", "kind", "answers", "topic", record.link.topic, "after",
+                     (json_int_t)record.before.number, "count", (json_int_t)describe_count_answers(&record));
+}
+
 /* The record kinds worth showing that are not part of a batch. */
 static const struct {
     enum record_kind kind;
@@ -501,6 +525,7 @@ static const struct {
     {RECORD_EPOCH, print_epoch, epoch_json},
     {RECORD_RENEWAL, print_renewal, renewal_json},
     {RECORD_SPOT_CHECK, describe_print_check, describe_check_json},
+    {RECORD_ANSWERS, describe_print_answers, describe_answers_json},
 };
 enum { RECORDS = sizeof records / sizeof records[0] };
 

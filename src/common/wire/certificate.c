@@ -9,6 +9,7 @@
 #include "wire/juries/group_check.h"
 #include "wire/line.h"
 #include "wire/lists/nearest.h"
+#include "wire/questions/answer_list.h"
 
 #define CERTIFICATE_NAME "credimus/certificate/"
 
@@ -20,13 +21,15 @@ enum {
     CERTIFICATE_BALLOTS = 5,
     CERTIFICATE_CHECK = 6,
     CERTIFICATE_REPORT = 7,
-    CERTIFICATE_TRACK = 8
+    CERTIFICATE_TRACK = 8,
+    CERTIFICATE_PRESENT = 9
 };
 enum { CERTIFICATE_LATER_BYTES_MAX = 48 * 1024 };
 
-_Static_assert(RECORD_BELIEF_BYTES_MAX + GROUP_CHECK_BYTES_MAX + RECORD_TOPIC_BYTES_MAX + ITEM_BYTES_MAX +
-                       HEADER_BYTES_MAX + MEMBERS_MAX * RECORD_MEMBER_BYTES_MAX + HANDOVER_BYTES_MAX +
-                       RECORD_STATE_BYTES_MAX + RECORD_PARAMETERS_BYTES_MAX + CERTIFICATE_LATER_BYTES_MAX <
+_Static_assert(RECORD_BELIEF_BYTES_MAX + GROUP_CHECK_BYTES_MAX + RECORD_TOPIC_BYTES_MAX + ANSWER_RECORD_BYTES_MAX +
+                       ITEM_BYTES_MAX + HEADER_BYTES_MAX + MEMBERS_MAX * RECORD_MEMBER_BYTES_MAX +
+                       HANDOVER_BYTES_MAX + RECORD_STATE_BYTES_MAX + RECORD_PARAMETERS_BYTES_MAX +
+                       CERTIFICATE_LATER_BYTES_MAX <
                    CERTIFICATE_SCRATCH_BYTES,
                "the scratch need not grow with the file");
 
@@ -82,6 +85,16 @@ static void certificate_put_report(struct writer *writer, const struct certifica
     certificate_put_proof(writer, "roster-proof", report->roster_proof, report->roster_proof_count);
 }
 
+static void certificate_put_present(struct writer *writer, const struct certificate *certificate) {
+    const struct claim_leaf *answers = &certificate->answers;
+    if (certificate->tries.topic.bytes > 0) certificate_put_topic(writer, &certificate->tries);
+    certificate_put_lines(writer, certificate->tries.lookups);
+    if (answers->record.bytes == 0) return;
+    line_put_base64(writer, "answers", answers->record);
+    line_put_decimal(writer, "answers-index", answers->index);
+    certificate_put_proof(writer, "answers-proof", answers->proof, answers->proof_count);
+}
+
 static void certificate_put_claim(struct writer *writer, const struct certificate *certificate) {
     const struct claim_tries *tries = &certificate->tries;
     bool is_leaf = certificate->claim == CLAIM_LEAF || claim_has_rows(certificate->claim);
@@ -90,8 +103,9 @@ static void certificate_put_claim(struct writer *writer, const struct certificat
         line_put_decimal(writer, "index", certificate->index);
         certificate_put_proof(writer, "proof", certificate->proof, certificate->proof_count);
         if (certificate->questions > 0) line_put_decimal(writer, "questions", certificate->questions);
-        return;
     }
+    if (certificate->has_present && certificate->claim != CLAIM_SUBJECT) certificate_put_present(writer, certificate);
+    if (is_leaf || certificate->claim == CLAIM_ANSWERS) return;
     if (certificate->claim == CLAIM_SUBJECT) certificate_put_path(writer, "branch", &tries->path);
     if (tries->topic.bytes == 0) return;
     certificate_put_topic(writer, tries);
@@ -105,6 +119,7 @@ void certificate_put(struct writer *writer, const struct certificate *certificat
     writer_put_text(writer, CERTIFICATE_NAME);
     writer_put_decimal(writer, certificate->claim == CLAIM_REPORT  ? CERTIFICATE_REPORT
                                : certificate->claim == CLAIM_CHECK ? CERTIFICATE_CHECK
+                               : certificate->has_present          ? CERTIFICATE_PRESENT
                                : certificate->has_track            ? CERTIFICATE_TRACK
                                : certificate->has_ballots          ? CERTIFICATE_BALLOTS
                                : certificate->has_cases            ? CERTIFICATE_CASES
@@ -125,7 +140,9 @@ void certificate_put(struct writer *writer, const struct certificate *certificat
     if (certificate->first_epoch > 0) line_put_decimal(writer, "first-epoch", certificate->first_epoch);
     certificate_put_lines(writer, certificate->handovers);
     certificate_put_lines(writer, certificate->later);
-    if (certificate->claim == CLAIM_TABLE) certificate_put_after(writer, &certificate->after);
+    if (certificate->claim == CLAIM_TABLE ||
+        (certificate->claim == CLAIM_ANSWERS && certificate->entries.data != NULL))
+        certificate_put_after(writer, &certificate->after);
     certificate_put_lines(writer, certificate->entries);
     certificate_put_proof(writer, "ballots-hash", &certificate->ballots_hash, certificate->has_ballots);
     certificate_put_lines(writer, certificate->calls);
@@ -236,18 +253,32 @@ enum status certificate_next_lookup(struct slice *rest, struct list_lookup *ret_
     return line_take_hash(rest, "neighbour-value", &ret_lookup->proof.value);
 }
 
-static enum status certificate_take_absence(struct slice *rest, bool has_covers, struct claim_tries *ret_tries) {
+static enum status certificate_take_lookups(struct slice *rest, bool has_covers, struct claim_tries *ret_tries) {
+    const struct slice all = *rest;
     struct list_lookup lookup;
     uint32_t count = 0;
-    TRY(line_take_value(rest, "absent", &ret_tries->absent));
-    if (!field_text_valid(ret_tries->absent, SUBJECT_BYTES_MAX)) return STATUS_BAD_FORMAT;
-    const struct slice all = *rest;
     do {
         if (count++ == NEAREST_LOOKUPS_MAX) return STATUS_TOO_MANY;
         TRY(certificate_next_lookup(rest, &lookup));
     } while (has_covers && !line_next_is(*rest, "state"));
     ret_tries->lookups = slice_of(all.data, all.bytes - rest->bytes);
     return has_covers || lookup.entry.bytes == 0 ? STATUS_OK : STATUS_BAD_FORMAT;
+}
+
+static enum status certificate_take_absence(struct slice *rest, bool has_covers, struct claim_tries *ret_tries) {
+    TRY(line_take_value(rest, "absent", &ret_tries->absent));
+    if (!field_text_valid(ret_tries->absent, SUBJECT_BYTES_MAX)) return STATUS_BAD_FORMAT;
+    return certificate_take_lookups(rest, has_covers, ret_tries);
+}
+
+static enum status certificate_take_present(struct slice *rest, struct writer *scratch, struct certificate *to) {
+    struct claim_leaf *answers = &to->answers;
+    if (!line_next_is(*rest, "topic")) return certificate_take_lookups(rest, false, &to->tries);
+    TRY(certificate_take_topic(rest, scratch, &to->tries));
+    if (!line_next_is(*rest, "answers")) return STATUS_OK;
+    TRY(certificate_take_record(rest, "answers", ANSWER_RECORD_BYTES_MAX, scratch, &answers->record));
+    TRY(line_take_decimal(rest, "answers-index", &answers->index));
+    return certificate_take_proof(rest, "answers-proof", answers->proof, &answers->proof_count);
 }
 
 static enum status certificate_take_inclusion(struct slice *rest, struct certificate *to) {
@@ -271,6 +302,10 @@ static enum status certificate_take_claim(struct slice *rest, struct writer *scr
         TRY(certificate_take_record(rest, "belief", GROUP_CHECK_BYTES_MAX, scratch, &to->belief));
         return certificate_take_inclusion(rest, to);
     }
+    if (to->has_present && line_next_is(*rest, "topic")) {
+        to->claim = CLAIM_ANSWERS;
+        return certificate_take_present(rest, scratch, to);
+    }
     if (to->has_topics && !to->has_cases && line_next_is(*rest, "topic")) {
         TRY(certificate_take_topic(rest, scratch, &to->tries));
         to->claim = line_next_is(*rest, "absent") ? CLAIM_ABSENCE : CLAIM_LIST;
@@ -284,6 +319,7 @@ static enum status certificate_take_claim(struct slice *rest, struct writer *scr
         return line_next_is(*rest, "topic") ? certificate_take_topic(rest, scratch, &to->tries) : STATUS_OK;
     }
     TRY(certificate_take_inclusion(rest, to));
+    if (to->has_present) return certificate_take_present(rest, scratch, to);
     return certificate_take_optional(rest, "questions", &to->questions);
 }
 
@@ -320,10 +356,12 @@ static enum status certificate_take_entries(struct slice *rest, const char *word
 }
 
 static enum status certificate_take_table(struct slice *rest, struct certificate *to) {
-    if (!to->has_cases || to->claim != CLAIM_LEAF || to->questions > 0) return STATUS_BAD_FORMAT;
-    to->claim = CLAIM_TABLE;
     TRY(line_take_decimal(rest, "after", &to->after.number));
     TRY(line_take_hash(rest, "after-hash", &to->after.hash));
+    if (to->claim == CLAIM_ANSWERS) return certificate_take_entries(rest, "answer", &to->entries);
+    if (!to->has_cases || to->claim != CLAIM_LEAF || to->questions > 0 || to->answers.record.bytes > 0)
+        return STATUS_BAD_FORMAT;
+    to->claim = CLAIM_TABLE;
     TRY(certificate_take_entries(rest, "case", &to->entries));
     if (!to->has_ballots) return STATUS_OK;
     TRY(line_take_hash(rest, "ballots-hash", &to->ballots_hash));
@@ -347,7 +385,8 @@ static enum status certificate_take_tail(struct slice *rest, struct certificate 
         TRY(certificate_take_entries(rest, "row", &to->entries));
         return certificate_take_entries(rest, "box", &to->calls);
     }
-    if (to->has_ballots || line_next_is(*rest, "after")) return certificate_take_table(rest, to);
+    if (to->has_ballots || to->claim == CLAIM_ANSWERS || line_next_is(*rest, "after"))
+        return certificate_take_table(rest, to);
     return to->claim == CLAIM_LIST ? certificate_take_entries(rest, "entry", &to->entries) : STATUS_OK;
 }
 
@@ -372,18 +411,19 @@ static uint64_t certificate_version(struct slice bytes) {
     return line_decimal(slice_of(line.data + name, line.bytes - name), &version) == STATUS_OK ? version : 0;
 }
 
-bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_TRACK; }
+bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_PRESENT; }
 
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) {
     uint64_t version = certificate_version(bytes);
-    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_TRACK,
+    struct certificate certificate = {.has_topics = version >= CERTIFICATE_TOPICS && version <= CERTIFICATE_PRESENT,
                                       .claim = version == CERTIFICATE_REPORT  ? CLAIM_REPORT
                                                : version == CERTIFICATE_CHECK ? CLAIM_CHECK
                                                                               : CLAIM_LEAF,
                                       .has_cases = version == CERTIFICATE_CASES || version == CERTIFICATE_BALLOTS ||
-                                                   version == CERTIFICATE_TRACK,
-                                      .has_track = version == CERTIFICATE_TRACK,
+                                                   version >= CERTIFICATE_TRACK,
+                                      .has_track = version >= CERTIFICATE_TRACK,
+                                      .has_present = version == CERTIFICATE_PRESENT,
                                       .has_ballots = version == CERTIFICATE_BALLOTS,
                                       .has_covers = version == CERTIFICATE_COVERS,
                                       .spare = writer_of(scratch, scratch_bytes)};

@@ -74,6 +74,19 @@
  *     roster-proof <hash>                                 zero or more: of the roster that brought the author's key, in the log
  *
  * Version 8 is as version 4, for the questions of a topic with a track record (wire/questions/track_record.h).
+ *
+ * Version 9 takes its place from rules 14 on. After the proof of a verdict it must have the topic as it is now, or one lookup that shows its
+ * absence from the topics. A table has no first `later` then. A single verdict may go on with the record that has its question's answer
+ * (wire/questions/answer_list.h):
+ *
+ *     answers <base64>
+ *     answers-index <n>                                   in the log
+ *     answers-proof <hash>                                zero or more
+ *
+ * A **list of answers** has no belief, and begins with its topic. Such a record has its last row, unless that is the topic's newest, or
+ * there is none. It ends as a table does, with `after` and `after-hash`, and then:
+ *
+ *     answer <subject, or nothing> TAB <row>              zero or more
  */
 #ifndef WIRE_CERTIFICATE_H
 #define WIRE_CERTIFICATE_H
@@ -96,6 +109,7 @@ enum claim_kind {
     CLAIM_TABLE,   /* these are all of a jury's cases from a position up to a verdict in the log */
     CLAIM_CHECK,   /* this is the table of a spot check in the log */
     CLAIM_REPORT,  /* a member signed this report, and its batch is in the log */
+    CLAIM_ANSWERS, /* these are consecutive rows of a topic's list of answers */
 };
 static inline bool claim_has_belief(enum claim_kind kind) { return kind == CLAIM_LEAF || kind == CLAIM_SUBJECT; }
 static inline bool claim_has_rows(enum claim_kind kind) { return kind == CLAIM_TABLE || kind == CLAIM_CHECK; }
@@ -106,7 +120,7 @@ struct claim_tries {
     struct slice topic;    /* its record; empty for a question that belongs to none */
     struct trie_path topic_path;
     struct slice absent;  /* the subject */
-    struct slice lookups; /* whole lines, for certificate_next_lookup; exactly one absence in version 2 */
+    struct slice lookups; /* whole lines, for certificate_next_lookup; exactly one absence in versions 2 and 9 */
 };
 
 /* That a subject has this entry in a list, or none. */
@@ -122,12 +136,21 @@ struct claim_report {
     struct hash roster_proof[MERKLE_PROOF_MAX];
 };
 
+/* A further leaf of the log. */
+struct claim_leaf {
+    struct slice record; /* empty: none */
+    uint64_t index;
+    uint32_t proof_count;
+    struct hash proof[MERKLE_PROOF_MAX];
+};
+
 struct certificate {
     bool has_topics;  /* from version 2 on */
     bool has_covers;  /* version 3 */
-    bool has_cases;   /* versions 4, 5 and 8 */
+    bool has_cases;   /* versions 4, 5, 8 and 9 */
     bool has_ballots; /* version 5 */
-    bool has_track;   /* version 8 */
+    bool has_track;   /* versions 8 and 9 */
+    bool has_present; /* version 9 */
     enum claim_kind claim;
     struct slice belief;
     uint64_t index;
@@ -136,6 +159,7 @@ struct certificate {
     uint64_t questions; /* 0 for a verdict */
     struct claim_tries tries;
     struct claim_report report;
+    struct claim_leaf answers;
     struct slice state;
     uint64_t state_index;
     uint32_t state_proof_count;
@@ -148,7 +172,7 @@ struct certificate {
     struct slice handovers;
     struct slice later;
     struct docket_position after; /* of a table */
-    struct slice entries;         /* or cases, or rows */
+    struct slice entries;         /* or cases, rows or answers */
     struct hash ballots_hash;
     struct slice calls; /* or boxes */
     struct slice note;
@@ -169,6 +193,7 @@ struct certificate {
 #define CERTIFICATE_ENTRY_BYTES_MAX (LIST_ENTRY_BYTES_MAX + sizeof "entry ")
 #define CERTIFICATE_CASE_BYTES_MAX  (DOCKET_ROW_BYTES_MAX + sizeof "case ")
 
+/* A list of answers whose `entries` have NULL data is written without its position too, for the caller to add both. */
 void certificate_put(struct writer *writer, const struct certificate *certificate);
 void certificate_put_entry(struct writer *writer, const struct list_entry *entry);
 void certificate_put_after(struct writer *writer, const struct docket_position *after);

@@ -16,6 +16,21 @@ static const uint8_t record_cases_start[] = {CBOR_ARRAY << 5 | 6, CBOR_TEXT << 5
 /* An array of three whose first is the text "checks". */
 static const uint8_t record_checks_start[] = {CBOR_ARRAY << 5 | 3, CBOR_TEXT << 5 | 6, 'c', 'h', 'e', 'c', 'k', 's'};
 
+struct question_id topic_question_id(struct slice topic, struct slice subject) {
+    static const char prefix[] = "credimus/question/3";
+    struct question_id id;
+    struct sha256 sha;
+    struct hash hash;
+    sha256_begin(&sha);
+    sha256_add(&sha, prefix, sizeof prefix - 1);
+    sha256_add(&sha, topic.data, topic.bytes);
+    sha256_add(&sha, "\n", 1);
+    sha256_add(&sha, subject.data, subject.bytes);
+    sha256_end(&sha, &hash);
+    memcpy(id.bytes, hash.bytes, QUESTION_ID_BYTES);
+    return id;
+}
+
 struct hash topic_key_of_question(const struct question_id *id) {
     struct hash key = {{0}};
     memcpy(key.bytes, id->bytes, QUESTION_ID_BYTES);

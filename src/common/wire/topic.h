@@ -24,6 +24,8 @@
 /* The state keeps this much of the SHA-256 of a report's observation. It only has to tell one member's apart. */
 enum { OBSERVATION_TAG_BYTES = 8 };
 
+/* Of a subject in any topic but the first, which has the ids of earlier imports. */
+struct question_id topic_question_id(struct slice topic, struct slice subject);
 struct hash topic_key_of_question(const struct question_id *id);
 /* Of a topic's name, or of a subject in a list. */
 struct hash topic_key_of_text(struct slice text);

@@ -113,18 +113,8 @@ bool subjects_need_ended(const struct machine *machine, const struct record_beli
 }
 
 void subjects_id(const struct machine *machine, uint32_t topic, struct slice subject, struct question_id *ret_id) {
-    static const char prefix[] = "credimus/question/3";
-    struct slice name = machine->topics.slots[topic].shown.record.name;
-    struct sha256 sha;
-    struct hash hash;
     if (topic == 0 && subjects_import_id(machine, subject, NULL, ret_id)) return;
-    sha256_begin(&sha);
-    sha256_add(&sha, prefix, sizeof prefix - 1);
-    sha256_add(&sha, name.data, name.bytes);
-    sha256_add(&sha, "\n", 1);
-    sha256_add(&sha, subject.data, subject.bytes);
-    sha256_end(&sha, &hash);
-    memcpy(ret_id->bytes, hash.bytes, QUESTION_ID_BYTES);
+    *ret_id = topic_question_id(machine->topics.slots[topic].shown.record.name, subject);
 }
 
 bool machine_ask_is_subject(const struct machine *machine, const struct item_ask *ask) {

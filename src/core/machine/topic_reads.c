@@ -288,6 +288,18 @@ enum status machine_topic_proof(const struct machine *machine, struct slice topi
     return writer_status(ret_record);
 }
 
+void machine_topic_absence(const struct machine *machine, struct slice topic, struct trie_absence *ret_absence) {
+    const struct hash key = topic_key_of_text(topic);
+    const struct topic_slot *neighbour =
+        (const struct topic_slot *)trie_prove(&machine->topics.trie, &key, &ret_absence->path);
+    uint8_t record[RECORD_TOPIC_BYTES_MAX];
+    struct writer writer = writer_of(record, sizeof record);
+    CHECK(neighbour != NULL && !hash_equal(&neighbour->leaf.key, &key));
+    record_topic_put(&writer, &neighbour->shown.record);
+    ret_absence->key = neighbour->leaf.key;
+    sha256_of(writer_slice(&writer), &ret_absence->value);
+}
+
 enum status machine_absence_proof(const struct machine *machine, const struct item_subject *subject,
                                   struct trie_absence *ret_absence, struct list_entry *ret_entry) {
     uint8_t line[LIST_ENTRY_BYTES_MAX];

@@ -126,6 +126,8 @@ enum status machine_subject_proof(const struct machine *machine, uint64_t index,
                                   struct trie_path *ret_path) MUST_USE;
 enum status machine_topic_proof(const struct machine *machine, struct slice topic, struct writer *ret_record,
                                 struct trie_path *ret_path) MUST_USE;
+/* That the group has no such topic (checked), in a state that has been signed with others. */
+void machine_topic_absence(const struct machine *machine, struct slice topic, struct trie_absence *ret_absence);
 /* That the topic's list has no entry for the subject. With STATUS_CONFLICT it has `ret_entry`, to which the path leads. */
 enum status machine_absence_proof(const struct machine *machine, const struct item_subject *subject,
                                   struct trie_absence *ret_absence, struct list_entry *ret_entry) MUST_USE;

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "machine/topic_reads.h"
 #include "wire/handover_file.h"
 #include "wire/juries/group_check.h"
@@ -82,8 +83,15 @@ static enum status add_belief(const struct certificate_log *log, struct writer *
                               const struct checkpoint *checkpoint, struct certificate *certificate) {
     if (capture != NULL && capture->height != checkpoint->height) return STATUS_NOT_FINAL;
     if (capture != NULL) certificate_add_later(pieces, capture->later, certificate);
-    if (capture == NULL || capture->claim == CLAIM_TABLE) {
+    if (capture != NULL && capture->answers_leaf > 0) {
+        struct claim_leaf *answers = &certificate->answers;
+        answers->index = capture->answers_leaf;
+        TRY(certificate_add_leaf(log, pieces, answers->index, checkpoint->size, &answers->record, answers->proof,
+                                 &answers->proof_count));
+    }
+    if (capture == NULL || capture->leaf > 0) {
         if (capture != NULL) leaf = capture->leaf;
+        if (capture != NULL && capture->later.bytes == 0) certificate->tries = capture->tries;
         if (leaf >= checkpoint->size) return STATUS_NOT_FINAL;
         certificate->index = leaf;
         return certificate_add_leaf(log, pieces, leaf, checkpoint->size, &certificate->belief, certificate->proof,
@@ -209,12 +217,35 @@ enum status replica_capture_table(struct replica *replica, struct slice topic, u
     struct record_topic record;
     memset(ret_capture, 0, offsetof(struct certificate_capture, lookups));
     TRY(capture_topic(replica_machine(replica), topic, ret_capture, &record));
-    if (record.caseload.since_height > 0) certificate_put_topic(&lines, &ret_capture->tries);
+    const bool has_present =
+        topic_is_tracked(&record.terms) && machine_roster(replica_machine(replica))->rules >= RULES_STAKES;
+    if (record.caseload.since_height > 0 && !has_present) certificate_put_topic(&lines, &ret_capture->tries);
     TRY(writer_status(&lines));
     ret_capture->claim = CLAIM_TABLE;
     ret_capture->leaf = leaf;
     ret_capture->later = writer_slice(&lines);
     ret_capture->height = machine_height(replica_machine(replica));
+    return STATUS_OK;
+}
+
+enum status replica_capture_present(struct replica *replica, struct slice topic, uint64_t leaf, uint64_t answers_leaf,
+                                    struct certificate_capture *ret_capture) {
+    const struct machine *machine = replica_machine(replica);
+    struct writer lines = writer_of(ret_capture->lookups, sizeof ret_capture->lookups);
+    struct list_lookup lookup = {.entry.bytes = 0};
+    struct record_topic record;
+    memset(ret_capture, 0, offsetof(struct certificate_capture, lookups));
+    const enum status status = capture_topic(machine, topic, ret_capture, &record);
+    if (status != STATUS_UNKNOWN_TOPIC || leaf == 0) TRY(status);
+    if (status == STATUS_UNKNOWN_TOPIC) {
+        machine_topic_absence(machine, topic, &lookup.proof);
+        certificate_put_lookup(&lines, &lookup);
+        ret_capture->tries.lookups = writer_slice(&lines);
+    }
+    ret_capture->claim = leaf > 0 ? CLAIM_LEAF : CLAIM_ANSWERS;
+    ret_capture->leaf = leaf;
+    ret_capture->answers_leaf = answers_leaf;
+    ret_capture->height = machine_height(machine);
     return STATUS_OK;
 }
 
@@ -291,6 +322,10 @@ enum status replica_certificate(struct replica *replica, const struct certificat
     certificate.has_cases =
         record_belief_read(certificate.belief, &kind, &belief) == STATUS_OK && record_belief_is_case(&belief);
     certificate.has_track = certificate.has_cases && record_belief_is_tracked(&belief);
+    certificate.has_present =
+        (certificate.has_track && roster->rules >= RULES_STAKES) || certificate.claim == CLAIM_ANSWERS;
+    if (certificate.has_present && certificate.tries.topic.bytes == 0 && certificate.tries.lookups.bytes == 0)
+        return STATUS_NOT_FINAL;
     if (group_check_is_record(certificate.belief)) certificate.claim = CLAIM_CHECK;
     if (certificate.has_cases && capture == NULL) certificate_add_jurors(replica, &belief, pieces, &certificate);
     TRY(writer_status(pieces));

@@ -29,7 +29,8 @@ struct certificate_capture {
     uint64_t question; /* of CLAIM_LEAF, by order of creation */
     uint64_t height;   /* 0: nothing captured */
     uint64_t questions;
-    uint64_t leaf; /* of a table's last verdict */
+    uint64_t leaf;         /* of a verdict, or of a table's last; 0: none */
+    uint64_t answers_leaf; /* of a record of answers; likewise */
     uint32_t proof_count;
     struct hash proof[MERKLE_PROOF_MAX];
     size_t bytes;
@@ -55,9 +56,15 @@ enum status replica_capture_topic(struct replica *replica, const struct item_sub
 enum status replica_capture_table(struct replica *replica, struct slice topic, uint64_t leaf,
                                   struct certificate_capture *ret_capture) MUST_USE;
 
+/* From RULES_STAKES on: as above, for the verdict at `leaf` on a question of this topic, which may have ended. With a `leaf` of 0, for the
+ * topic's list of answers, whose rows the caller adds. `answers_leaf` is the record with the question's answer or the last row, or 0. */
+enum status replica_capture_present(struct replica *replica, struct slice topic, uint64_t leaf, uint64_t answers_leaf,
+                                    struct certificate_capture *ret_capture) MUST_USE;
+
 /* Builds a file from the newest certificate, for `capture` or, if that is NULL, for the verdict at `leaf`. `pieces`
  * (scratch) and `ret_file` need CERTIFICATE_BYTES_MAX each, and more for many handovers (STATUS_NO_SPACE).
- * STATUS_NOT_FINAL if the subject is not certified yet or that height's member records are gone.
+ * STATUS_NOT_FINAL if the subject is not certified yet or that height's member records are gone, and from RULES_STAKES on for
+ * a verdict of a topic of questions without a capture.
  * Errors from reading the log are passed on. */
 enum status replica_certificate(struct replica *replica, const struct certificate_log *log,
                                 const struct certificate_capture *capture, uint64_t leaf, struct writer *pieces,

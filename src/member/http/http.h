@@ -74,8 +74,9 @@ struct http_claim {
     struct item_subject name;    /* a topic's list, or what it has on one subject */
     struct question_id question; /* if there is no topic */
     uint64_t last_leaf;          /* above 0, the claim is of the topic's table that ends with this verdict */
-    uint64_t since;              /* the lowest height that will do */
-    uint64_t first_epoch;        /* of the roster that the verifier has pinned */
+    bool is_of_answers;   /* it is of the topic's list of answers instead, and that leaf is a record of those, or 0 */
+    uint64_t since;       /* the lowest height that will do */
+    uint64_t first_epoch; /* of the roster that the verifier has pinned */
 };
 
 /* Where a report is. */

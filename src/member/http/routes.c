@@ -114,6 +114,12 @@ const struct route routes[] = {
     /* A topic's track record. */
     {"POST", "/v1/topics/{topic}/answers", ROLE_WRITE, .scope = SCOPE_TOPIC, .handle = truths_handle, .keys = {key_topic}, .has_body = true,
         .worst_disk = HTTP_DISK_LOW, .arguments = {ROUTE_ACK("committed")}},
+    {"GET", "/v1/topics/{topic}/answers", ROLE_READ, .scope = SCOPE_TOPIC, .handle = answer_lists_handle, .keys = {key_topic}, .is_volatile = true,
+        .arguments = {{"after", &answer_lists_after, NULL}, {"limit", &argument_limit, "1000"}, {"wait", &verdicts_wait, "false"},
+                      {"subjects", &answer_lists_subjects, "true"}}},
+    {"GET", "/v1/topics/{topic}/answers/table", ROLE_READ, .scope = SCOPE_TOPIC, .handle = answer_lists_handle_table, .keys = {key_topic},
+        .is_volatile = true, .arguments = {{"after", &answer_lists_after, NULL}, {"limit", &dockets_limit, "1000000"}, {"wait", &verdicts_wait, "false"},
+                                           {"subjects", &answer_lists_subjects, "true"}, ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/topics/{topic}/due", ROLE_READ, .scope = SCOPE_TOPIC, .handle = due_handle, .keys = {key_topic}, .is_volatile = true,
         .arguments = {ROUTE_PAGED("1000")}},
     {"GET", "/v1/topics/{topic}/record", ROLE_READ, .scope = SCOPE_TOPIC, .handle = records_handle, .keys = {key_topic}, .is_volatile = true},

@@ -12,6 +12,7 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "home/reserve.h"
+#include "index/answer_search.h"
 #include "ledger/retention.h"
 #include "ledger/tidy.h"
 #include "machine/topic_reads.h"
@@ -68,13 +69,38 @@ static enum status certificate_make_file(struct node *node, struct making making
     }
 }
 
+/* Whether the leaf is a verdict whose certificate needs its topic's present state. Its texts are valid until the ledger is read again. */
+static bool certificate_needs_present(struct node *node, uint64_t leaf, struct record_belief *ret_verdict) {
+    enum record_kind kind;
+    struct slice bytes;
+    return machine_roster(replica_machine(node->replica))->rules >= RULES_STAKES &&
+           ledger_read_leaf(node->ledger, leaf, &bytes) == STATUS_OK &&
+           record_belief_read(bytes, &kind, ret_verdict) == STATUS_OK && record_belief_is_tracked(ret_verdict);
+}
+
+static enum status certificate_capture_present(struct node *node, uint64_t leaf, const struct record_belief *verdict,
+                                               struct certificate_capture *ret_capture) {
+    uint8_t name[TOPIC_NAME_BYTES_MAX];
+    const struct slice topic =
+        slice_of(memcpy(name, verdict->topic.data, verdict->topic.bytes), verdict->topic.bytes);
+    uint64_t answers_leaf;
+    TRY(answer_find_newest(&node->index->source, replica_machine(node->replica), verdict, &answers_leaf));
+    return replica_capture_present(node->replica, topic, leaf, answers_leaf, ret_capture);
+}
+
 /* `ret_list` is borrowed, and NULL unless the claim is a list. */
 static enum status certificate_capture_claim(struct node *node, const struct http_claim *claim,
                                              struct certificate_capture *ret_capture, struct http_list **ret_list) {
     const struct machine *machine = replica_machine(node->replica);
-    uint64_t index;
+    struct record_belief verdict;
+    uint64_t index, leaf;
     *ret_list = NULL;
+    if (claim->is_of_answers)
+        return replica_capture_present(node->replica, claim->name.topic, 0, claim->last_leaf, ret_capture);
     if (claim->name.topic.bytes == 0) {
+        if (index_find_verdict(node->index, &claim->question, &leaf) == STATUS_OK &&
+            certificate_needs_present(node, leaf, &verdict))
+            return certificate_capture_present(node, leaf, &verdict, ret_capture);
         TRY(machine_find_question(machine, &claim->question, &index));
         return replica_capture(node->replica, index, ret_capture);
     }
@@ -106,6 +132,7 @@ static struct hash wanted_key(const struct http_claim *claim) {
     sha256_add(&sha256, claim->question.bytes, QUESTION_ID_BYTES);
     sha256_add(&sha256, &claim->first_epoch, sizeof claim->first_epoch);
     sha256_add(&sha256, &claim->last_leaf, sizeof claim->last_leaf);
+    sha256_add(&sha256, &claim->is_of_answers, sizeof claim->is_of_answers);
     sha256_add(&sha256, claim->name.topic.data, claim->name.topic.bytes);
     sha256_add(&sha256, "/", 1);
     sha256_add(&sha256, claim->name.text.data, claim->name.text.bytes);
@@ -217,13 +244,15 @@ enum status node_certificate(void *context, const struct http_claim *claim,
     struct node *node = context;
     const struct machine *machine = replica_machine(node->replica);
     struct replica_status status;
+    struct record_belief verdict;
     uint64_t leaf;
     TRY(certificate_find_claim(node, claim, &leaf));
     replica_status(node->replica, &status);
     if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
     ret_certificate->list = NULL;
     const struct making making = {.leaf = leaf, .first_epoch = claim->first_epoch};
-    if (leaf > 0) return certificate_make_file(node, making, &ret_certificate->file);
+    if (leaf > 0 && !certificate_needs_present(node, leaf, &verdict))
+        return certificate_make_file(node, making, &ret_certificate->file);
     if (status.certified_height < machine_height(machine)) return certificate_await(node, claim, ret_certificate);
     return certificate_make_now(node, claim, ret_certificate);
 }

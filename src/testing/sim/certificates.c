@@ -219,7 +219,12 @@ static void look_at_tracked(struct sim_member *body, const struct checkpoint *ce
                   file = writer_of(room->file, sizeof room->file);
     struct verify_result result;
     enum verify_step step;
-    enum status status = replica_certificate(body->replica, &log, NULL, leaf, &pieces, &file);
+    const bool has_present = machine_roster(body->machine)->rules >= RULES_STAKES;
+    if (has_present && machine_height(body->machine) != certified->height) return;
+    enum status status =
+        has_present ? replica_capture_present(body->replica, policy.topic, leaf, 0, &room->capture) : STATUS_OK;
+    if (status == STATUS_OK)
+        status = replica_certificate(body->replica, &log, has_present ? &room->capture : NULL, leaf, &pieces, &file);
     if (status == STATUS_OK)
         status = verify_certificate(writer_slice(&file), &sim->genesis, &policy, room->scratch, sizeof room->scratch,
                                     &result, &step);

@@ -1,6 +1,6 @@
 # libcredimus: the public headers as a shared and as a static library. Inside the house its sources are a room like any other,
 # so that tests can link them; what is installed shows no name but credimus_*, and brings a check_failed of its own.
-library_sources = files('audited.c', 'cases.c', 'decide.c', 'evidence.c', 'genesis.c', 'promised.c', 'receipt.c', 'report.c', 'trusted.c', 'verify.c', 'version.c')
+library_sources = files('answers.c', 'audited.c', 'cases.c', 'decide.c', 'evidence.c', 'genesis.c', 'promised.c', 'receipt.c', 'report.c', 'trusted.c', 'verify.c', 'version.c')
 library_lib = static_library('library', library_sources, c_args: version_argument,
   include_directories: wing_includes,
   dependencies: [verifier_dep, belief_dep])
@@ -36,6 +36,7 @@ libcredimus_static = custom_target('libcredimus.a',
 
 install_headers('../../../include/credimus/decide.h', '../../../include/credimus/evidence.h',
   '../../../include/credimus/arrays.h', '../../../include/credimus/spot_check.h', '../../../include/credimus/spot_report.h',
+  '../../../include/credimus/answers.h',
   '../../../include/credimus/group_check.h', '../../../include/credimus/report.h', '../../../include/credimus/track.h',
   '../../../include/credimus/backtest.h', '../../../include/credimus/rely.h', '../../../include/credimus/verify.h', subdir: 'credimus')
 import('pkgconfig').generate(libcredimus,

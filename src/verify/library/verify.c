@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "library/answers.h"
 #include "library/audited.h"
 #include "library/cases.h"
 #include "library/promised.h"
@@ -50,7 +51,8 @@ struct judging {
     int answer;        /* CREDIMUS_HOLDS and so on */
     bool is_unchecked; /* a CREDIMUS_MISUSE that is not the caller's fault */
     bool takes_checks; /* the caller has somewhere to put a spot check */
-    bool leaves_age;   /* to the judge, whose refusal can name the date */
+    bool wants_answers;
+    bool leaves_age; /* to the judge, whose refusal can name the date */
 };
 
 static void library_copy_text(char *to, size_t size, struct slice text) {
@@ -409,6 +411,7 @@ static enum status library_inquire(struct judging *judging, const struct credimu
     TRY(library_take_requirements(judging, demand));
     if (inquiry->demand.kind == CREDIMUS_TABLE) judging->policy.wanted = WANTED_TABLE;
     if (wants_check) judging->policy.wanted = WANTED_CHECK;
+    if (judging->wants_answers) judging->policy.wanted = WANTED_ANSWERS;
     if (inquiry->after != NULL) judging->policy.after = slice_of_text(inquiry->after);
     judging->policy.one_in = inquiry->one_in;
     judging->policy.allows_independent = inquiry->allows_independent != 0;
@@ -473,6 +476,21 @@ int credimus_trust_track(const struct credimus_trust *trust, const uint8_t *cert
     library_fill_judgement(
         &(struct credimus_judgement){.findings = findings, .account = account, .audit = audit, .track = track},
         &judging, file);
+    return CREDIMUS_HOLDS;
+}
+
+int credimus_trust_answers(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
+                           const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
+                           struct credimus_answers *answers, const char **fault) {
+    const struct slice file = slice_of(certificate, certificate_size);
+    struct credimus_reliance reliance = {.inquiry = *inquiry};
+    struct judging judging = {.genesis = trust->genesis, .answer = CREDIMUS_MISUSE, .wants_answers = true};
+    reliance.inquiry.demand.kind = CREDIMUS_BELIEF;
+    if (library_inquire(&judging, trust, file, &reliance, scratch, scratch_size) != STATUS_OK) {
+        if (fault != NULL) *fault = library_fault(&judging, file, scratch, scratch_size);
+        return judging.is_unchecked ? CREDIMUS_NOT_CHECKED : judging.answer;
+    }
+    library_fill_answers(answers, &judging.result);
     return CREDIMUS_HOLDS;
 }
 

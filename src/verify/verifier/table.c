@@ -72,6 +72,17 @@ void verify_table_caseload(const struct caseload *load, const struct record_beli
     table->sealed_later = load->sealed - table->until.number;
 }
 
+static struct verified_jury verify_jury_of(const struct record_topic *topic) {
+    return (struct verified_jury){topic->caseload, topic->terms.jury.is_early, topic_has_checkers(&topic->terms),
+                                  topic->checks, topic->terms.marking};
+}
+
+void verify_table_topic(const struct record_topic *topic, const struct record_belief *last,
+                        struct verified_table *table) {
+    verify_table_caseload(&topic->caseload, last, table);
+    if (table->is_counted) table->jury = verify_jury_of(topic);
+}
+
 enum status verify_jury(const struct certificate *certificate, struct slice name, const struct hash *topics,
                         struct verified_jury *ret_jury) {
     uint8_t record[RECORD_TOPIC_BYTES_MAX];
@@ -85,8 +96,7 @@ enum status verify_jury(const struct certificate *certificate, struct slice name
     if (lines.bytes > 0 || !slice_equal(topic.name, name)) return STATUS_CONFLICT;
     const struct hash key = topic_key_of_text(topic.name);
     TRY(trie_check_presence(topics, &key, tries.topic, &tries.topic_path));
-    *ret_jury = (struct verified_jury){topic.caseload, topic.terms.jury.is_early, topic_has_checkers(&topic.terms),
-                                       topic.checks, topic.terms.marking};
+    *ret_jury = verify_jury_of(&topic);
     return STATUS_OK;
 }
 

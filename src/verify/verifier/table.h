@@ -43,6 +43,9 @@ enum status verify_jury(const struct certificate *certificate, struct slice name
 /* Adds the count of cases, if the certificate has that of this jury. `topics` is the proven root. */
 enum status verify_table_count(const struct certificate *certificate, const struct record_belief *last,
                                const struct hash *topics, struct verified_table *table) MUST_USE;
+/* The same for a topic whose record is proven. */
+void verify_table_topic(const struct record_topic *topic, const struct record_belief *last,
+                        struct verified_table *table);
 /* Its last step, for a caseload that is proven. */
 void verify_table_caseload(const struct caseload *load, const struct record_belief *last,
                            struct verified_table *table);

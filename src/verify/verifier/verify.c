@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "codec/note.h"
 #include "verifier/accuracy.h"
 #include "verifier/bound.h"
@@ -261,7 +262,8 @@ static enum status step_topic(struct inquiry *inquiry) {
     if (!result->has_topic) return STATUS_OK;
     result->tally = entries_tally_of(&result->topic);
     /* The verdicts of a jury or a series are in no list, so its empty one proves nothing. */
-    if (result->claim != CLAIM_SUBJECT && !topic_is_list(&result->topic.terms)) return STATUS_BAD_TYPE;
+    if (result->claim != CLAIM_SUBJECT && !inquiry->certificate.has_present && !topic_is_list(&result->topic.terms))
+        return STATUS_BAD_TYPE;
     const struct hash key = topic_key_of_text(result->topic.name);
     return trie_check_presence(&result->state.topics, &key, tries->topic, &tries->topic_path);
 }
@@ -270,19 +272,34 @@ static enum status step_topic(struct inquiry *inquiry) {
  * free entries, and so version 3. */
 static enum status step_covers(struct inquiry *inquiry) {
     const struct verify_result *result = &inquiry->result;
+    const bool has_present = inquiry->certificate.has_track && result->roster.rules >= RULES_STAKES;
+    if (inquiry->certificate.has_present != has_present) return STATUS_CONFLICT;
+    if (result->claim == CLAIM_ANSWERS) return topic_is_tracked(&result->topic.terms) ? STATUS_OK : STATUS_BAD_TYPE;
     if (inquiry->certificate.has_cases != record_belief_is_case(&result->belief)) return STATUS_CONFLICT;
     if (inquiry->certificate.has_track != record_belief_is_tracked(&result->belief)) return STATUS_CONFLICT;
-    if (claim_has_belief(result->claim)) return STATUS_OK;
+    if (claim_has_belief(result->claim) || has_present) return STATUS_OK;
     if (inquiry->certificate.has_covers == record_topic_has_covers(&result->topic)) return STATUS_OK;
     bool is_left_over = inquiry->certificate.has_covers && result->claim == CLAIM_LIST && result->topic.witnesses > 0;
     return is_left_over ? STATUS_OK : STATUS_CONFLICT;
 }
 
+/* A later topic of the same name says nothing more about the question. */
 static enum status step_track(struct inquiry *inquiry) {
+    const struct certificate *certificate = &inquiry->certificate;
     struct verify_result *result = &inquiry->result;
-    if (!inquiry->certificate.has_track) return STATUS_OK;
-    return result->is_verdict || !result->belief.is_closed ? verify_track(&result->belief, &result->track)
-                                                           : STATUS_BAD_TYPE;
+    const struct record_belief *question = result->claim == CLAIM_ANSWERS ? NULL : &result->belief;
+    result->track.present.answer.answer = TRACK_NONE;
+    if (!certificate->has_track) return STATUS_OK;
+    if (question != NULL)
+        TRY(result->is_verdict || !question->is_closed ? verify_track(question, &result->track) : STATUS_BAD_TYPE);
+    if (!certificate->has_present) return result->track.record.has_stakes ? STATUS_CONFLICT : STATUS_OK;
+    TRY(verify_present(certificate, &result->checkpoint, &result->state.topics,
+                       result->has_topic ? &result->topic : NULL, question, &result->track));
+    if (!result->track.present.has_ended) return STATUS_OK;
+    result->has_topic = false;
+    result->topic = (struct record_topic){.height = 0};
+    result->tally = (struct entries_tally){0};
+    return STATUS_OK;
 }
 
 enum status verify_check_entry(const struct record_topic *topic, const struct list_entry *entry) {
@@ -341,6 +358,9 @@ static enum status verify_check_spot_check(struct inquiry *inquiry) {
 static enum status step_table(struct inquiry *inquiry) {
     struct verify_result *result = &inquiry->result;
     if (result->claim == CLAIM_CHECK) return verify_check_spot_check(inquiry);
+    if (result->claim == CLAIM_ANSWERS)
+        return verify_answers(&inquiry->certificate, &result->checkpoint, &result->topic,
+                              result->track.present.answers, &result->answers);
     if (result->claim != CLAIM_TABLE) return STATUS_OK;
     result->subject = slice_of(NULL, 0);
     return verify_table(&inquiry->certificate, &result->belief, &result->table);
@@ -351,6 +371,8 @@ static enum status step_count(struct inquiry *inquiry) {
     if (result->claim == CLAIM_CHECK)
         return verify_checked_history(&inquiry->certificate, &result->check, &result->state.topics, &result->table);
     if (result->claim != CLAIM_TABLE) return STATUS_OK;
+    if (result->has_topic) verify_table_topic(&result->topic, &result->belief, &result->table);
+    if (inquiry->certificate.has_present) return STATUS_OK;
     return verify_table_count(&inquiry->certificate, &result->belief, &result->state.topics, &result->table);
 }
 
@@ -436,10 +458,11 @@ static enum status step_more_weight(struct inquiry *inquiry) {
 
 static enum status step_claim(struct inquiry *inquiry) {
     static const enum verify_wanted answers[] = {
-        [CLAIM_LEAF] = WANTED_BELIEF,  [CLAIM_SUBJECT] = WANTED_BELIEF, [CLAIM_ABSENCE] = WANTED_ABSENCE,
-        [CLAIM_LIST] = WANTED_LIST,    [CLAIM_TABLE] = WANTED_TABLE,    [CLAIM_CHECK] = WANTED_CHECK,
-        [CLAIM_REPORT] = WANTED_REPORT};
+        [CLAIM_LEAF] = WANTED_BELIEF,   [CLAIM_SUBJECT] = WANTED_BELIEF, [CLAIM_ABSENCE] = WANTED_ABSENCE,
+        [CLAIM_LIST] = WANTED_LIST,     [CLAIM_TABLE] = WANTED_TABLE,    [CLAIM_CHECK] = WANTED_CHECK,
+        [CLAIM_REPORT] = WANTED_REPORT, [CLAIM_ANSWERS] = WANTED_ANSWERS};
     enum verify_wanted wanted = inquiry->policy->wanted, found = answers[inquiry->result.claim];
+    if (found == WANTED_ANSWERS) return wanted == found ? STATUS_OK : STATUS_BAD_TYPE;
     if (wanted == WANTED_ANY && found != WANTED_CHECK && found != WANTED_REPORT) return STATUS_OK;
     return wanted == WANTED_VALID || wanted == found ? STATUS_OK : STATUS_BAD_TYPE;
 }
@@ -520,7 +543,10 @@ static enum status step_one_in(struct inquiry *inquiry) {
 static enum status step_after(struct inquiry *inquiry) {
     const struct verify_result *result = &inquiry->result;
     if (inquiry->policy->after.data == NULL) return STATUS_OK;
-    bool follows = claim_has_rows(result->claim) && docket_position_is(&result->table.after, inquiry->policy->after);
+    const bool is_of_answers = result->claim == CLAIM_ANSWERS;
+    const bool follows =
+        (is_of_answers || claim_has_rows(result->claim)) &&
+        docket_position_is(is_of_answers ? &result->answers.after : &result->table.after, inquiry->policy->after);
     return follows ? STATUS_OK : STATUS_WRONG_OUTCOME;
 }
 

@@ -44,12 +44,13 @@
     X(CURRENT, "a verdict that can change is taken from the state", "it shows a past verdict as the current one")                              \
     X(TOPIC, "the topic and its terms are in the state", "its topic is not the one the members signed")                                        \
     X(COVERS, "the format is the one for the topic's covers", "its format is not the one for its topic")                                       \
-    X(TRACK, "a question comes with its track record, which allows its verdict",                                                               \
+    X(TRACK, "a question comes with its track record, which allows its verdict, and with its topic's present state",                           \
       "its track record is missing, or does not allow its verdict")                                                                            \
     X(ENTRY, "the subject's entry is in the topic's list", "its entry is not in the list the members signed")                                  \
     X(ABSENCE, "the topic's list has no verdict on the subject, and does not block it",                                                        \
       "it does not prove that the subject has no verdict")                                                                                     \
-    X(TABLE, "the rows are exactly those of the jury's docket", "its rows are not the table the members signed")                               \
+    X(TABLE, "the rows are exactly those of the topic's docket, or of its list of answers",                                                    \
+      "its rows are not the table the members signed")                                                                                         \
     X(COUNT, "the jury's count of cases is in the state", "its count of cases is not the one the members signed")                              \
     X(JURORS, "the voters have their names of that time", "its voters are not the ones the members signed")                                    \
     X(BATCH, "the report's batch is in the log", "its batch is not in the log the members signed")                                             \
@@ -101,7 +102,8 @@ const char *verify_step_text(enum verify_step step);
 const char *verify_step_fault(enum verify_step step);
 
 /* A list, a table or an absence passes only for a reader who is ready for one. A spot check's promise is another than that of a jury's
- * verdicts, and a report is one member's word, so not even WANTED_ANY takes those. WANTED_VALID is for describing whatever is valid. */
+ * verdicts, and a report is one member's word, so not even WANTED_ANY takes those. WANTED_VALID is for describing whatever is valid,
+ * apart from a list of answers, which says nothing of the group's belief. */
 enum verify_wanted {
     WANTED_BELIEF,
     WANTED_ABSENCE,
@@ -110,6 +112,7 @@ enum verify_wanted {
     WANTED_TABLE,
     WANTED_CHECK,
     WANTED_REPORT,
+    WANTED_ANSWERS,
     WANTED_VALID
 };
 
@@ -173,6 +176,7 @@ struct verify_result {
     struct list_entry entry;
     struct verified_table table;
     struct verified_track track; /* of a question in a topic of questions, or of its table's last */
+    struct verified_answers answers;
     struct verified_check check; /* a spot check has this, and parts of the table */
     struct logged_report report;
     struct slice jurors; /* of a case from an earlier epoch, for roll_read; empty: not known */

@@ -76,7 +76,7 @@ pageTest('forged certificate then red, with the reason', async (page) => {
 });
 
 pageTest('a certificate in a newer format is not called invalid', async (page) => {
-  await rewrite(page, `certificates/${world.asked.decided}`, (text) => text.replace('certificate/2', 'certificate/9'));
+  await rewrite(page, `certificates/${world.asked.decided}`, (text) => text.replace('certificate/2', 'certificate/10'));
   await load(page, linkTo('decided'));
   await see(page, '.check.none + .hint', /not checked: its format is newer/);
 });

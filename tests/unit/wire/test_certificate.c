@@ -72,7 +72,7 @@ static void certificates_of_another_form_then_refused(void **state) {
     } texts[] = {
         {FIRST "belief AQI=\nindex 7\n" REST, STATUS_OK},
         {"credimus/certificate/3\nbelief AQI=\nindex 7\n" REST, STATUS_BAD_FORMAT},
-        {"credimus/certificate/9\nbelief AQI=\nindex 7\n" REST, STATUS_VERSION},
+        {"credimus/certificate/10\nbelief AQI=\nindex 7\n" REST, STATUS_VERSION},
         {SECOND "belief AQI=\nindex 7\n" REST, STATUS_OK},
         {SECOND "belief AQI=\nbranch 255 " ZEROS REST, STATUS_OK},
         {SECOND "belief AQI=\nbranch 256 " ZEROS REST, STATUS_BAD_VALUE},

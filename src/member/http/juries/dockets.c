@@ -296,7 +296,7 @@ static bool dockets_gather(struct request *request) {
     return run->failure == STATUS_OK;
 }
 
-static void dockets_put_in_order(struct text *text, struct text *lines) {
+void dockets_put_in_order(struct text *text, struct text *lines) {
     text->failed |= lines->failed;
     for (size_t end = lines->bytes; end > 0 && !text->failed;) {
         const char *newline = memrchr(lines->data, '\n', end - 1);
@@ -348,7 +348,7 @@ static enum status dockets_certify(struct request *request, struct slice *ret_fi
     return backend->certificate_family(backend->context, leaf, request->epoch, ret_file);
 }
 
-static void dockets_answer_table(struct request *request, struct slice verdict_file) {
+void dockets_answer_table(struct request *request, struct slice verdict_file) {
     struct text text = {.is_unbounded = true};
     uint8_t start[CERTIFICATE_CASE_BYTES_MAX];
     struct writer writer = writer_of(start, sizeof start);

@@ -124,6 +124,9 @@ struct docket_run {
     bool has_since;
     uint64_t since_us;
     bool is_table, has_ballots;
+    /* Only a list of answers has these. Its counts and positions are of answers, and its leaves are records of them. */
+    bool is_from_now, has_subjects, has_start;
+    uint64_t since_height; /* of its topic */
     uint64_t awaited_leaf;
     bool has_range;
     uint64_t lacked, after, certified, sealed, decided; /* counts of cases */

@@ -87,7 +87,10 @@ void questions_handle_list(struct request *request);
 void questions_handle_lookup(struct request *request);
 void questions_handle_history(struct request *request);
 
-/* due.c, records.c */
+/* answer_lists.c, due.c, records.c */
+extern const struct argument_kind answer_lists_after, answer_lists_subjects;
+void answer_lists_handle(struct request *request);
+void answer_lists_handle_table(struct request *request);
 void due_handle(struct request *request);
 void records_handle(struct request *request);
 
@@ -112,6 +115,10 @@ extern const struct argument_kind dockets_after, dockets_ballots, dockets_since,
 void dockets_handle_table(struct request *request);
 void dockets_handle_cases(struct request *request);
 void dockets_handle_juries(struct request *request);
+/* Appends lines that were gathered newest first, and frees them. */
+void dockets_put_in_order(struct text *text, struct text *lines);
+/* Answers with the file, and in it the position and the lines of the request's range. */
+void dockets_answer_table(struct request *request, struct slice verdict_file);
 /* , "ballots": [...] of a calibrated jury's case, unless the log no longer has them. */
 void dockets_put_ballots(struct text *text, struct http *http, const struct record_belief *belief);
 
