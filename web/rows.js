@@ -65,7 +65,7 @@ export async function provenJury({ file, state }, name) {
 /** A later jury of the same name began to count after this one's last verdict. */
 export async function stepCount(found) {
   const { belief, table } = found;
-  const [{ cases, checks }, [end]] = [await provenJury(found, belief.topic) ?? {}, belief.docket];
+  const [{ cases, checks }, [end]] = [(found.file.hasPresent ? found.present.topic : await provenJury(found, belief.topic)) ?? {}, belief.docket];
   if (!cases || cases.since > belief.standing.since || cases.sealed < end) return null;
   table.checks = checks;
   found.caseload = { since: cases.since, mayBeEarly: cases.timing.early === 1n };

@@ -29,7 +29,7 @@ export const ONE_IN_MAX = 1000000n;
 export const MILLION = 1000000n;
 const MODES = ['panel', 'pool', 'number', null, 'median', 'independent'];
 const MODE_TRACKED = 6n;
-export const REASONS = [null, 'no_quorum', 'weak_evidence', 'over_bound', 'too_many_waiting', 'low_credit'];
+export const REASONS = [null, 'no_quorum', 'weak_evidence', 'over_bound', 'too_many_waiting', 'low_credit', 'unseen_rival'];
 export const TOO_LARGE = 'a browser can check up to 256 MiB; use credimus verify';
 
 /** Why something does not hold. */
@@ -47,7 +47,7 @@ export function insist(condition, why) {
 export const encoder = new TextEncoder();
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-function textOf(bytes, what) {
+export function textOf(bytes, what) {
   try {
     return utf8.decode(bytes);
   } catch {
@@ -241,7 +241,7 @@ export const topicName = (value, name) => {
 };
 const BELIEF_WITH_TERMS = { ...BELIEF_PLAIN, about: ABOUT, terms: TERMS, support: upTo(256n), topic: orNull(topicName), disputed: upTo(1n) };
 const CASE = { ...BELIEF_WITH_TERMS, mode: zero, logOdds: listOf(zero, 2, 64), flipMargin: zero, support: zero, topic: topicName, odds: uint32, heads: upTo(256n) };
-const QUESTION = { ...CASE, mode: only(MODE_TRACKED), logOdds: listOf(zero, 2, 16), odds: upTo(5n) }; // its reason stands in place of the odds
+const QUESTION = { ...CASE, mode: only(MODE_TRACKED), logOdds: listOf(zero, 2, 16), odds: upTo(6n) }; // its reason stands in place of the odds
 const BELIEF = (value, name) => value.length > 20 ? growing(value[4] === MODE_TRACKED ? QUESTION : hasOdds(value[20]) ? CASE : BELIEF_WITH_TERMS)(value, name)
   : tuple(value.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name); // what says nothing is not written
 const PROMISE = tuple({
@@ -250,8 +250,27 @@ const PROMISE = tuple({
 
 const MARKINGS = ['green', 'amber', 'amber+strict', 'red'];
 const SHARED = { hypotheses: listOf(shown(128), 0, 64), mode: upTo(2n), lifetime: uint, marking: upTo(3n), terms: TERMS };
-export const TRACK_TERMS = tuple({
-  checker: properName, checkOneIn: number(1n, MILLION), answerWithinUs: number(MILLION, 3660n * 86400n * MILLION), waitingMax: number(1n, 100n * MILLION) });
+/** Names in ascending order, of at most so many bytes as they are encoded. */
+export const nameList = (most) => (value, name) => {
+  const names = listOf(properName, 0, MEMBERS_MAX)(value, name);
+  const keys = names.map((one) => toHex(encoder.encode(one)));
+  insist(keys.every((key, i) => i === 0 || key > keys[i - 1]) && names.flatMap((one) => [...cborEncode(one)]).length <= most, `${name} is no list of names`);
+  return names;
+};
+const CHECKING = { checkOneIn: number(1n, MILLION), answerWithinUs: number(MILLION, 3660n * 86400n * MILLION), waitingMax: upTo(100n * MILLION) };
+const PLAIN_TERMS = tuple({ checker: properName, ...CHECKING });
+const FULL_TERMS = tuple({
+  checkers: nameList(768), ...CHECKING, answersNeeded: upTo(256n), stations: nameList(4096), periodS: upTo(366n * 86400n), offsetS: uint32, restarts: uint32 });
+/** Terms that rules 13 could have are written as they were then. */
+export function TRACK_TERMS(value, name) {
+  const isPlain = value?.length === 4;
+  const terms = isPlain ? { ...PLAIN_TERMS(value, name), checkers: [value[0]], answersNeeded: 1n, stations: [], periodS: 0n, offsetS: 0n, restarts: 0n }
+    : FULL_TERMS(value, name);
+  const isLone = terms.checkers.length === 1 && terms.answersNeeded === 1n;
+  insist(terms.answersNeeded <= (terms.checkers.length || MEMBERS_MAX) && (isLone || terms.checkOneIn === 1n) && terms.offsetS < (terms.periodS || 1n)
+    && isPlain === (isLone && terms.waitingMax > 0n && terms.stations.length === 0 && terms.periodS + terms.restarts === 0n), `${name} do not fit each other`);
+  return { ...terms, isPlain, checker: isLone ? terms.checkers[0] : null };
+}
 const SHARED_BY_MODE = {
   0: { ...SHARED, jury: tuple({ secret: upTo(1n), strengths: listOf(tuple({ name: properName, strength: uint }), 0, MEMBERS_MAX) }) },
   2: { ...SHARED, series: tuple({ ...MEASURE, period: number(1n, 366n * 86400n), relative: upTo(1000000n) }) },
@@ -286,6 +305,7 @@ export function readTopic(bytes) {
   insist(!list || shared.mode === 1n, 'only a list has witnesses');
   topic.cases = value[6]?.length === 6 && value[6][0] === 'cases' ? CASES_FIELD(value[6], 'the count of cases') : null;
   topic.checks = readChecks(topic.cases, value[7]);
+  if (shared.track && topic.cases) topic.present = value[7];
   insist(!topic.cases || shared.terms.oneIn, 'only a calibrated jury counts cases');
   if (shared.track) insist(shared.terms.byClass === 0n, 'the terms do not suit a topic of questions');
   else if (shared.terms.oneIn) insist(shared.jury?.secret === 0n && shared.jury.strengths.length === 0, 'the terms do not suit a calibrated jury');
@@ -745,7 +765,7 @@ function readVersion(bytes) {
   const match = /^credimus\/certificate\/([1-9][0-9]*)\n/.exec(String.fromCharCode(...bytes.subarray(0, 64)));
   insist(match, 'the file is not a certificate');
   const version = decimalOf(match[1], 'the version');
-  if (version > 8n) throw new NotChecked('its format is newer than this page');
+  if (version > 9n) throw new NotChecked('its format is newer than this page');
   return version;
 }
 
@@ -764,8 +784,16 @@ function readAbsence(lines, hasCovers) {
   return { absent, lookups };
 }
 
-/** @type {(lines: Lines, hasTopics: boolean, hasCovers: boolean) => any} */
-function readClaim(lines, hasTopics, hasCovers) {
+/** The topic of a verdict as it is now, and perhaps the record with its answer; or the topic's absence. @param {Lines} lines */
+function readPresent(lines) {
+  if (!lines.nextIs('topic')) return { ended: readLookup(lines) };
+  return { ...readTopicLines(lines), answers: lines.nextIs('answers')
+    && { record: lines.record('answers'), index: lines.decimal('answers-index'), proof: lines.all('answers-proof', PROOF_HASHES_MAX, hash) } };
+}
+
+/** @type {(lines: Lines, hasTopics: boolean, hasCovers: boolean, hasPresent: boolean) => any} */
+function readClaim(lines, hasTopics, hasCovers, hasPresent) {
+  if (hasPresent && lines.nextIs('topic')) throw new NotChecked('it is a list of answers, which this page does not read');
   if (hasTopics && lines.nextIs('topic')) {
     const topic = readTopicLines(lines);
     return lines.nextIs('absent') ? { claim: 'absence', ...topic, ...readAbsence(lines, hasCovers) } : { claim: 'list', ...topic };
@@ -775,7 +803,7 @@ function readClaim(lines, hasTopics, hasCovers) {
   if (hasTopics && !lines.nextIs('index'))
     return { claim: 'subject', belief, path: lines.path('branch'), ...(lines.nextIs('topic') && readTopicLines(lines)) };
   return { claim: 'leaf', belief, index: lines.decimal('index'), proof: lines.all('proof', PROOF_HASHES_MAX, hash),
-    questions: lines.optional('questions') };
+    ...hasPresent ? { questions: 0n, ...readPresent(lines) } : { questions: lines.optional('questions') } };
 }
 
 /** @param {Lines} lines */
@@ -785,8 +813,8 @@ const readReport = (lines) => ({
   rosterProof: lines.all('roster-proof', PROOF_HASHES_MAX, hash) });
 
 /** @type {(lines: Lines, file: any) => object} */
-function readTableLines(lines, { hasCases, claim, questions }) {
-  insist(hasCases && claim === 'leaf' && questions === 0n, 'only a case in the log can end a table');
+function readTableLines(lines, { hasCases, claim, questions, answers }) {
+  insist(hasCases && claim === 'leaf' && questions === 0n && !answers, 'only a case in the log can end a table');
   return { claim: 'table', after: lines.decimal('after'), afterHash: hash(lines.record('after-hash'), 'after-hash'), rows: lines.values('case', Infinity) };
 }
 
@@ -809,8 +837,8 @@ function readFile(bytes) {
   if (bytes.length > LIST_BYTES_MAX) throw new NotChecked(TOO_LARGE);
   const lines = new Lines(textOf(bytes, 'the file'));
   lines.take();
-  const file = { hasTopics, hasCovers, hasCases: [4n, 5n, 8n].includes(version), hasTrack: version === 8n,
-    ...isReport ? readReport(lines) : readClaim(lines, hasTopics, hasCovers) };
+  const file = { hasTopics, hasCovers, hasCases: [4n, 5n, 8n, 9n].includes(version), hasTrack: version >= 8n, hasPresent: version === 9n,
+    ...isReport ? readReport(lines) : readClaim(lines, hasTopics, hasCovers, version === 9n) };
   file.state = lines.record('state');
   file.stateIndex = lines.decimal('state-index');
   file.stateProof = lines.all('state-proof', PROOF_HASHES_MAX, hash);
@@ -1121,6 +1149,12 @@ function readEntry(line, { hypotheses, wanted, hasCovers }) {
     witnesses: by ?? support, below: hasCovers ? below : null };
 }
 
+export async function isAbsent(key, { path, neighbour: [other, value] }, root) {
+  const isZero = (bytes) => bytes.every((byte) => byte === 0);
+  return isZero(root) ? path.length === 0 && isZero(other) && isZero(value)
+    : !equal(key, other) && equal(await trieClimb(key, await trieLeaf(other, value), path), root);
+}
+
 /** The subject's entry in the signed list, or null. */
 async function provenEntry(subject, lookup, topic) {
   insist(lookup, 'it does not prove that the subject has no verdict');
@@ -1129,11 +1163,7 @@ async function provenEntry(subject, lookup, topic) {
     await insistInTrie(key, encoder.encode(lookup.line), lookup.path, topic.list, 'an entry');
     return readEntry(lookup.line, topic);
   }
-  const { path, neighbour: [other, value] } = lookup;
-  const isZero = (bytes) => bytes.every((byte) => byte === 0);
-  const holds = isZero(topic.list) ? path.length === 0 && isZero(other) && isZero(value)
-    : !equal(key, other) && equal(await trieClimb(key, await trieLeaf(other, value), path), topic.list);
-  insist(holds, 'it does not prove that the subject has no verdict');
+  insist(await isAbsent(key, lookup, topic.list), 'it does not prove that the subject has no verdict');
   return null;
 }
 
@@ -1169,8 +1199,9 @@ async function stepList(found) {
   return `the ${topic.count} entries are the signed list, with nothing added or left out`;
 }
 
-function stepVersion({ file, belief }) {
-  insist(file.hasTrack === Boolean(belief?.isTracked), 'version 8 is for exactly the questions with a track record');
+function stepVersion({ file, belief, roster }) {
+  insist(file.hasTrack === Boolean(belief?.isTracked), 'versions 8 and 9 are for exactly the questions with a track record');
+  insist(file.hasPresent === (file.hasTrack && roster.rules >= 14), 'version 9 takes the place of version 8 from rules 14 on');
   insist(file.hasTrack || file.hasCases === Boolean(belief?.jury), 'version 4 is for exactly the cases of calibrated juries');
   return null;
 }
@@ -1178,7 +1209,8 @@ function stepVersion({ file, belief }) {
 /** Only the views of juries need these steps, and they have them already. @param {string} name */
 const ofCases = (name) => async (found) => (found.file.hasCases ? (await import('./rows.js'))[name](found) : null);
 
-const stepRecord = async (found) => (found.file.hasTrack ? (await import('./tracked.js')).stepRecord(found) : null);
+/** @param {string} name */
+const ofTracks = (name) => async (found) => (found.file.hasTrack ? (await import('./tracked.js'))[name](found) : null);
 
 /** @param {string} name */
 const ofChecks = (name) => async (found) => (await import('./checked.js'))[name](found);
@@ -1194,7 +1226,7 @@ const STEPS = [
   ['partition', stepLevels], ['parameters', stepParameters], ['weight', stepWeight],
   ['belief', stepBelief, ['leaf', 'table']], ['belief', stepSubject, ['subject']], ['topic', stepTopic, ['subject', 'absence', 'list']],
   ['entry', stepEntry, ['subject']], ['absence', stepAbsence, ['absence']], ['list', stepList, ['list']],
-  ['version', stepVersion], ['record', stepRecord],
+  ['version', stepVersion], ['record', ofTracks('stepRecord')], ['present', ofTracks('stepPresent')],
   ['table', ofCases('stepTable'), ['table']], ['count', ofCases('stepCount'), ['table']], ['ballots', ofCases('stepBallots'), ['table']],
   ['jurors', ofCases('stepJurors'), ['leaf']], ['late ballots', ofCases('stepLate'), ['table']],
   ['table', ofChecks('stepCheck'), ['spot_check']], ['ballots', ofChecks('stepBoxes'), ['spot_check']], ['history', ofChecks('stepHistory'), ['spot_check']],
@@ -1234,6 +1266,7 @@ function resultOf(found) {
   const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null, entry = null, table = null } = found;
   return {
     checkpoint, state, roster, needed, belief, members, topic, entries, entry, table, check: found.check ?? null, report: found.report,
+    present: found.present ?? null,
     assurance: assuranceOf(found),
     claim: belief && !table ? 'belief' : file.claim,
     subject: table ? null : file.absent ?? belief?.subject ?? null,
@@ -1291,8 +1324,8 @@ export function posteriorOf(logOdds) {
 function verdictAccuracy({ belief, table }) {
   if (belief?.status !== 1n || table) return 0;
   if (!belief.record) return belief.terms?.trackRecord ? accuracyOf(belief.terms.trackRecord) : 0;
-  const { right, mistaken, overdue, forfeited } = belief.record.counts[Number(belief.top)];
-  const all = right + mistaken + overdue + forfeited;
+  const { right, mistaken, overdue, forfeited, excused = 0n } = belief.record.counts[Number(belief.top)];
+  const all = right + mistaken + overdue + forfeited + excused;
   const verdicts = all < MILLION ? all : MILLION;
   return all > 0n ? accuracyOf({ verdicts, right: (right * verdicts) / all }) : 0;
 }

@@ -45,6 +45,14 @@ for (const { about, answer, file, counts, reason, rows } of claims.tracks)
     assert.deepEqual([meets(0.875), meets(0.876)], [!rows && !reason, false]);
   });
 
+for (const { about, answer, file, present } of claims.stakes)
+  test(`${about}: ${answer}`, async () => {
+    const { ok, isChecked, result } = await verifyCertificate(new TextEncoder().encode(file), genesis);
+    const isRead = file.includes('\nbelief ');
+    assert.deepEqual([ok, isChecked], [isRead && answer === 'holds', isRead]);
+    if (present) assert.deepEqual([result.present.hasEnded, result.present.answer?.answer ?? null], present);
+  });
+
 // The page does not compute a table again, so it believes the group about one that is miscomputed.
 for (const one of claims.checks)
   test(`${one.about}: ${one.answer}`, async () => {

@@ -18,6 +18,7 @@ import cbor
 import checks
 import dockets
 import reports
+import stakes
 import tracks
 from topics import DAY_US, TIME_US, Group, array, belief, id_of, lines
 
@@ -399,4 +400,5 @@ if __name__ == "__main__":
     tables = [*dockets.vectors(), *checks.late_vectors()]
     claims = {"genesis": GROUP.genesis, "cases": cases, "dockets": tables, "checks": checks.vectors()}
     claims |= {"tracks": tracks.vectors(), "reports": reports.vectors(), "misbehaviour": [*reports.misbehaviour()]}
+    claims |= {"stakes": stakes.vectors()}
     Path(sys.argv[1]).write_text(json.dumps(claims), encoding="utf-8")

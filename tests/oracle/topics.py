@@ -77,6 +77,7 @@ class Group:
     name: str = "lookouts"
     later: list[Any] = field(default_factory=list)  # fields of every record that has room for them
     logged: list[Any] = field(default_factory=list)  # a verdict
+    first_leaf: bytes = ZEROS  # of the log
     settled_us: int = TIME_US
     epoch: int = 0
     rules: int = 5  # of all epochs but the first
@@ -137,7 +138,7 @@ class Group:
         return cbor.encode([21, checkpoint, [*enumerate(signed)], [ZEROS], *records])
 
     def log(self) -> list[bytes]:
-        return [ZEROS, leaf(cbor.encode(self.logged)), leaf(self.state(HEIGHT))]
+        return [self.first_leaf, leaf(cbor.encode(self.logged)), leaf(self.state(HEIGHT))]
 
     def file(self, claim: str, tail: str = "", first_epoch: int = 0) -> str:
         text = readers.checkpoint_text(self.chain, HEIGHT, 3, root(self.log()), self.epoch, 3, 4)
@@ -186,6 +187,6 @@ class Group:
         lookups = "".join(self.lookup_lines(one, topic, as_absent=not self.has_covers) for one in asked)
         return self.file(f"{self.topic_lines(topic)}absent {subject}\n{lookups}")
 
-    def of_logged(self) -> str:
+    def of_logged(self, present: str = "") -> str:
         proof = lines("proof", *readers.path(1, self.log()))
-        return self.file(lines("belief", cbor.encode(self.logged)) + "index 1\n" + proof)
+        return self.file(lines("belief", cbor.encode(self.logged)) + "index 1\n" + proof + present)

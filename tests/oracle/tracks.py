@@ -89,7 +89,7 @@ def against_the_record() -> Iterator[Vector]:
 def malformed() -> Iterator[Vector]:
     for changes in [
         {"record": ...}, {"record": None}, {"record": ..., "docket": ...}, {"record": ..., "odds": 2, **UNDECIDED},
-        {"odds": 1}, UNDECIDED, {"odds": 6, **UNDECIDED}, {"odds": 2, "status": 2}, {"by_class": 1}, {"mode": 0},
+        {"odds": 1}, UNDECIDED, {"odds": 7, **UNDECIDED}, {"odds": 2, "status": 2}, {"by_class": 1}, {"mode": 0},
         {"checker": ""}, {"checker": "a b"}, {"check_one_in": 0}, {"check_one_in": 10**6 + 1}, {"within_us": 10**6 - 1},
         {"within_us": 3660 * DAY_US + 1}, {"waiting_max": 10**8 + 1}, {"began": 0}, {"began": 8},
         {"began_us": TIME_US + 10**6}, {"waiting": 0}, {"mule": ...}, {"mule_credit": ...}, {"fraud_credit": 101},

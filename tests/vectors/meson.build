@@ -13,7 +13,7 @@ test('pool reckoned apart', find_program('python3'),
 # Certificates of topics on which all verifiers must agree; tests/python and tests/browser read them too.
 claims = custom_target('claims', input: '../oracle/claims.py', output: 'claims.json', build_by_default: true,
   depend_files: files('../oracle/checks.py', '../oracle/group_check.py', '../oracle/spot_check.py',
-    '../oracle/covers.py', '../oracle/dockets.py', '../oracle/readers.py', '../oracle/reports.py', '../oracle/topics.py', '../oracle/tracks.py'),
+    '../oracle/covers.py', '../oracle/dockets.py', '../oracle/readers.py', '../oracle/reports.py', '../oracle/stakes.py', '../oracle/topics.py', '../oracle/tracks.py'),
   command: [find_program('python3'), '-B', '@INPUT@', '@OUTPUT@'])
 claims_environment = {'CLAIMS': claims.full_path(), 'CREDIMUS': credimus.full_path()}
 test('claims library', executable('test_vectors_claims', 'claims/test_library.c', dependencies: [library_dep, jansson, cmocka]),
@@ -33,7 +33,7 @@ test('claims review', find_program('python3'), args: files('claims/test_review.p
 
 # What one can act on, by default and with each waiver; tests/python and tests/browser read these rows too.
 defaults = custom_target('defaults', input: '../oracle/defaults.py', output: 'defaults.json', build_by_default: true,
-  depend_files: files('../oracle/checks.py', '../oracle/claims.py', '../oracle/dockets.py', '../oracle/topics.py', '../oracle/tracks.py'),
+  depend_files: files('../oracle/checks.py', '../oracle/claims.py', '../oracle/dockets.py', '../oracle/stakes.py', '../oracle/topics.py', '../oracle/tracks.py'),
   command: [find_program('python3'), '-B', '@INPUT@', '@OUTPUT@'])
 defaults_environment = {'DEFAULTS': defaults.full_path(), 'CREDIMUS': credimus.full_path()}
 test('defaults library', executable('test_vectors_defaults', 'defaults/test_library.c', dependencies: [arrays_dep, library_dep, jansson, cmocka]),

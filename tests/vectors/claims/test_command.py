@@ -104,6 +104,12 @@ class Command(unittest.TestCase):
                 done, (code, _) = self.verify(case["file"]), ANSWERS[case["answer"]]
                 self.assertEqual((done.returncode, done.stdout == ""), (code, code != 0), done.stderr)
 
+    def test_each_question_with_stakes_is_valid_or_not(self) -> None:
+        for case in (case for case in CLAIMS["stakes"] if "\nbelief " in case["file"]):
+            with self.subTest(case["about"]):
+                done = self.verify(case["file"])
+                self.assertEqual(done.returncode, ANSWERS[case["answer"]][0], done.stderr)
+
     def test_a_question_shows_its_record_and_no_odds(self) -> None:
         for case in (case for case in CLAIMS["tracks"] if "counts" in case):
             said, text = json.loads(self.verify(case["file"], "--json").stdout), self.verify(case["file"]).stdout

@@ -64,7 +64,7 @@ class Page(unittest.TestCase):
     def test_each_claim_gets_its_answer(self) -> None:
         claims = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
         # Its 774 signatures would take seconds in plain Python.
-        cases = claims["cases"] + claims["dockets"] + claims["tracks"]
+        cases = claims["cases"] + claims["dockets"] + claims["tracks"] + claims["stakes"]
         for case in (case for case in cases if case["about"] != "258 handovers"):
             with self.subTest(case["about"]):
                 answer, claim = answer_to(case["file"].encode(), verifier.trust(claims["genesis"], case["roster"]))

@@ -1,4 +1,4 @@
-/* credimus/track.h against the questions and tables of tests/oracle/tracks.py. */
+/* credimus/track.h against the questions and tables of tests/oracle/tracks.py, and answers.h against the lists of stakes.py. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,9 +9,10 @@
 #include <cmocka.h>
 #include <jansson.h>
 
+#include "credimus/answers.h"
 #include "credimus/track.h"
 
-static const json_t *questions;
+static const json_t *questions, *stakes;
 static struct credimus_trust *trust;
 static struct credimus_findings findings;
 static struct credimus_track track;
@@ -83,15 +84,37 @@ static void only_a_single_verdict_has_an_accuracy(void **state) {
     }
 }
 
+static void each_list_of_answers_is_valid_or_not(void **state) {
+    (void)state;
+    static uint8_t scratch[CREDIMUS_SCRATCH_SIZE];
+    static struct credimus_answers answers;
+    const struct credimus_inquiry inquiry = {.demand.topic = "fraud"};
+    for (size_t i = 0; i < json_array_size(stakes); i++) {
+        const json_t *one = json_array_get(stakes, i);
+        const char *file = tracks_text(json_object_get(one, "file"));
+        struct credimus_answer row;
+        json_int_t rows = 0;
+        if (strstr(file, "\nbelief ") != NULL) continue;
+        const int answer = credimus_trust_answers(trust, (const uint8_t *)file, strlen(file), &inquiry, scratch,
+                                                  sizeof scratch, &answers, NULL);
+        if (answer != (tracks_text(json_object_get(one, "answer"))[0] == 'h' ? CREDIMUS_HOLDS : CREDIMUS_INVALID))
+            fail_msg("%s: %d", tracks_text(json_object_get(one, "about")), answer);
+        while (answer == CREDIMUS_HOLDS && credimus_answers_next(&answers, &row) == 1) rows++;
+        assert_int_equal(rows, json_integer_value(json_object_get(one, "listed")));
+    }
+}
+
 int main(int argc, char **argv) {
     static uint8_t genesis[CREDIMUS_GENESIS_SIZE];
     size_t size;
     json_t *vectors = argc == 2 ? json_load_file(argv[1], JSON_ALLOW_NUL, NULL) : NULL;
     const char *text = tracks_text(json_object_get(vectors, "genesis"));
     questions = json_object_get(vectors, "tracks");
+    stakes = json_object_get(vectors, "stakes");
     trust = malloc(credimus_trust_size());
     const struct CMUnitTest tests[] = {cmocka_unit_test(each_question_gets_its_answer_and_its_record),
-                                       cmocka_unit_test(only_a_single_verdict_has_an_accuracy)};
+                                       cmocka_unit_test(only_a_single_verdict_has_an_accuracy),
+                                       cmocka_unit_test(each_list_of_answers_is_valid_or_not)};
     const int failed = credimus_genesis_read(text, strlen(text), genesis, sizeof genesis, &size) != 0 ||
                        credimus_trust_open(genesis, size, NULL, 0, trust) != 0 ||
                        cmocka_run_group_tests(tests, NULL, NULL) != 0;
