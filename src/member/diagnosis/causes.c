@@ -480,6 +480,8 @@ bool causes_state_is_old(const struct situation *situation) {
     return situation->status.diverged || situation->status.outdated || causes_state_is_partial(situation);
 }
 
+bool causes_state_is_overtaken(const struct situation *s) { return causes_state_is_old(s) && heard_of(s) > 1; }
+
 bool causes_state_is_current(const struct situation *s) {
     uint32_t heard = (uint32_t)num_min_u64(heard_of(s) + s->carried, causes_heads_of(s));
     return !causes_state_is_old(s) && !causes_engine_is_down(s) &&

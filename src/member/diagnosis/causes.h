@@ -99,6 +99,8 @@ unsigned causes_judge(const struct situation *situation, struct cause ret_causes
 bool causes_state_is_old(const struct situation *situation);
 /* The part of that which passes as the member catches up. */
 bool causes_state_is_partial(const struct situation *situation);
+/* Its state is old, and it hears another member, from whom it can catch up. */
+bool causes_state_is_overtaken(const struct situation *situation);
 /* `no_engine` or `engine_stuck`. */
 bool causes_engine_is_down(const struct situation *situation);
 

@@ -110,7 +110,7 @@ void due_handle(struct request *request) {
     if (!topics_find_kind(request, MODE_TRACKED, &topic)) return;
     struct situation situation;
     http_look(request->http, &situation);
-    if (causes_state_is_old(&situation)) {
+    if (causes_state_is_overtaken(&situation)) {
         answer_sentence(
             request, STATUS_BUSY,
             "this member has stopped or is catching up, so it would list answered questions as due; try again in a moment");
