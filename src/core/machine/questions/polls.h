@@ -1,4 +1,4 @@
-/* The checkers' votes on the questions that wait, and the list of the answers that they make (docs/trust/protocol.md 5, "Track records").
+/* The checkers' votes on the questions that wait, and the list of the answers that they make (machine/README.md, "Track records").
  *
  * Invariants: no vote is taken before the seal. An answer takes at least the votes that the present terms and members call for. Between
  * blocks, each question's answer is the last that the list has of it, unless rules 13 have given it. */
