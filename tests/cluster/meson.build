@@ -248,7 +248,7 @@ client_driver = executable('client_driver', 'client_driver.c', dependencies: [se
 topic_driver = executable('topic_driver', 'topic_driver.c', dependencies: session_dep)
 test('cluster client topics', python, args: [files('test_client_topics.py'), topic_driver], env: cluster_environment, suite: 'cluster',
   depends: credimus)
-test('cluster answers', python, args: [files('test_answers.py'), topic_driver], env: cluster_environment, suite: 'cluster', depends: credimus)
+test('cluster track votes', python, args: [files('test_track_votes.py'), topic_driver], env: cluster_environment, suite: 'cluster', depends: credimus)
 foreach part : ['extract', 'full']
   test('cluster streams ' + part, python, args: [files('test_streams.py'), topic_driver, part], env: memory_environment, suite: 'cluster',
     depends: credimus)
