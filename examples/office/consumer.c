@@ -14,7 +14,7 @@ int main(int count, char **words) {
     static struct credimus_track record;
     struct credimus_client *member;
     if (count != 3 && count != 4) errx(2, "usage: MEMBER_DIR COUNT [POSITION]");
-    const struct credimus_client_options options = {.size = sizeof options, .directory = words[1]};
+    const struct credimus_client_options options = {.size = sizeof options, .directory = words[1], .checkers = "m0"};
     struct credimus_following office = {.size = sizeof office, .topic = "office", .one_in = 20, .track = &record};
     if (count == 4) (void)snprintf(office.position, sizeof office.position, "%s", words[3]);
 

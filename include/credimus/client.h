@@ -59,6 +59,7 @@ struct credimus_client_options {
     const char *genesis_file; /* or a trust file; required with `url`, since a server can't vouch for itself */
     uint32_t timeout_ms;      /* for one request; 0: 30 seconds */
     uint64_t waivers;         /* of credimus/rely.h, for credimus_client_wait and credimus_client_follow */
+    const char *checkers;     /* whose answers those two may trust alone, with commas between the names; or NULL */
 };
 
 /* Reads the files, but does not connect, so the member need not run yet. The first call checks that it is of this group.

@@ -22,13 +22,12 @@ extern "C" {
     8                             /* verdicts whose track record is now over its bound, or whose jury's is broken */
 #define CREDIMUS_ALLOW_REFUTED 16 /* a verdict that its answer contradicts, or whose topic or record has ended */
 
-/* Demands, as bits. */
-#define CREDIMUS_DEMAND_PRESENT                                                                                      \
-    1 /* a table is a page of a stream: its count is fresh, and it has a row if that counts more */
-#define CREDIMUS_DEMAND_RECENT                                                                                       \
-    2 /* as a gate: a question or a round was sealed within an hour or a period, or since `not_before_us` */
-#define CREDIMUS_DEMAND_NEWEST                                                                                       \
-    4 /* a question's period is the newest that has ended, or has ended since `not_before_us` */
+/* Demands, as bits. A table is a page of a stream: its count is fresh, and it has a row if that counts more. */
+#define CREDIMUS_DEMAND_PRESENT 1
+/* As at a gate: a question or a round was sealed within an hour or a period, or since `not_before_us`. */
+#define CREDIMUS_DEMAND_RECENT 2
+/* A question's period is the newest that has ended, or has ended since `not_before_us`. */
+#define CREDIMUS_DEMAND_NEWEST 4
 
 /* Zero it, and set `size` and `now_us`. The other zeros are the safe defaults. */
 struct credimus_reliance {
@@ -41,7 +40,7 @@ struct credimus_reliance {
     /* Names with commas between them, or NULL. They must include all whom a track record has trusted alone. Unless it is NULL, one of them
      * must have answered a spot check. */
     const char *checkers;
-    /* A single case does not show its jury's spot checks, or its topic's present record. So a gate passes a fresh table of that topic here, signed since the case was
+    /* A single case does not show its jury's spot checks. So a gate passes a fresh table of that jury here, signed since the case was
      * sealed, or an empty text if it has none. With NULL, a case passes whatever the checks have found. */
     const uint8_t *jury_table;
     size_t jury_table_size;
@@ -52,7 +51,8 @@ struct credimus_reliance {
     size_t last_check_size;
     void *memory;
     size_t memory_size;
-    /* With the table of a topic of questions, a gate passes the certificate of its answers from the record's `listed` on. */
+    /* A member can leave a question's answer out of its certificate. So a gate passes the topic's answers since the seal here, or an empty
+     * text if it has got none. With NULL, only an answer in the certificate refutes the verdict. */
     const uint8_t *answers;
     size_t answers_size;
     uint64_t demands;

@@ -53,6 +53,7 @@ struct command {
     bool works_on_host; /* a host's token will do */
     bool
         takes_word; /* any word may be meant as the next argument, since a mistyped directory would be refused there too */
+    bool may_lack_last; /* of its least arguments; a lone one that is no member is still that last */
     int (*run)(const struct invocation *invocation);
 };
 

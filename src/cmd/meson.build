@@ -47,7 +47,7 @@ cmd_library_sources = files(
   # Report from hosts.
   'report/allow.c', 'report/courier.c', 'report/from.c', 'report/listener.c', 'report/redirect.c', 'report/report.c', 'report/taken_back.c', 'report/unban.c',
   # Import files, follow feeds, export.
-  'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c', 'import/nameless.c',
+  'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/export_questions.c', 'import/feed.c', 'import/import.c', 'import/nameless.c',
   'import/guide_options.c', 'import/layout_options.c', 'import/list_set_file.c', 'import/run_note.c', 'import/source.c',
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/doubts.c', 'verify/pinned.c', 'verify/trusting.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
@@ -59,7 +59,7 @@ cmd_library_sources = files(
   # Follow a list.
   'follow/address_outlets.c', 'follow/allow_watch.c', 'follow/file_outlet.c', 'follow/follow.c', 'follow/hook.c',
   # Measure a jury's judges.
-  'ask/backtest.c', 'ask/record_report.c',
+  'ask/backtest.c', 'ask/record_assets.c', 'ask/record_report.c',
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_odds.c', 'fit/fit_odds_view.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Decide a batch of cases by a checked sample.
   'spot/spot_check.c', 'spot/spot_options.c', 'spot/spot_session.c',

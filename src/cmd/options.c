@@ -285,7 +285,7 @@ static enum status take_arguments(struct invocation *invocation, int count, char
         invocation->is_local = member != NULL;
     }
     if (member != NULL) invocation->arguments[taken++] = member;
-    if (count + (int)taken < (int)command->arguments_min) {
+    if (count + (int)taken + command->may_lack_last < (int)command->arguments_min) {
         options_name_missing(command, (uint32_t)count + taken, ret_error);
         return STATUS_USAGE;
     }

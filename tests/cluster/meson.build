@@ -111,6 +111,8 @@ foreach name, arguments : {
   'track_record': [],
   'track_commands': [],
   'watch_verified': [],
+  'assets': [],
+  'refuted': [],
   'audits': [],
   'jury_series': [],
   'true_rounds': [],

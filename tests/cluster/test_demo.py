@@ -133,7 +133,7 @@ def check_short_story():
     said = Demo().end(0)
     check_size(said)
     check_record(said)
-    check_said(said, "1. Real sensors earn their verdicts", "reputation 0.00 0.00 1.00", "OK q1999 decided: empty",
+    check_said(said, "1. Real sensors earn their verdicts", "reputation 0.00 0.00 1.00", 'OK q1999 decided: empty It has said "empty"',
                "2. The same two tell a thousand small lies",
                "tails | heads", f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads",
                "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict",

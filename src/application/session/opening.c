@@ -30,8 +30,11 @@ static int opening_check(struct credimus_client *client, const struct credimus_c
             (texts[i].text[0] == '\0' || strnlen(texts[i].text, CONFIG_PATH_BYTES) == CONFIG_PATH_BYTES))
             return session_say(client, CREDIMUS_E_ARGUMENT, "%s: expected NULL, or 1 to %d bytes", texts[i].name,
                                CONFIG_PATH_BYTES - 1);
-    if (options->waivers >= 2 * CREDIMUS_ALLOW_BROKEN_BOUND)
+    if (options->waivers >= 2 * CREDIMUS_ALLOW_REFUTED)
         return session_say(client, CREDIMUS_E_ARGUMENT, "waivers: expected those of credimus/rely.h");
+    if (options->checkers != NULL && strnlen(options->checkers, sizeof client->checkers) == sizeof client->checkers)
+        return session_say(client, CREDIMUS_E_ARGUMENT, "checkers: expected at most %d bytes",
+                           TRACK_CHECKERS_BYTES_MAX);
     if ((options->directory == NULL) == (options->url == NULL))
         return session_say(client, CREDIMUS_E_ARGUMENT, "options: give either directory or url");
     if (options->directory != NULL && client_is_url(options->directory))
@@ -105,6 +108,7 @@ static int opening_fill(struct credimus_client *client, const struct credimus_cl
     SESSION_TRY(opening_check(client, &options));
     client->timeout_ms = options.timeout_ms > 0 ? options.timeout_ms : OPENING_TIMEOUT_MS;
     client->waivers = (uint32_t)options.waivers;
+    if (options.checkers != NULL) (void)snprintf(client->checkers, sizeof client->checkers, "%s", options.checkers);
     client->bounds.cancel_file = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (client->bounds.cancel_file < 0) return session_say(client, CREDIMUS_E_MEMORY, "no file descriptor is left");
     SESSION_TRY(opening_aim(client, &options));

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { SESSION_PATH_BYTES_MAX = 4096, SESSION_TABLE_PATH_BYTES = 3 * CREDIMUS_TOPIC_SIZE + 32 };
+enum { SESSION_PATH_BYTES_MAX = 4096, SESSION_TABLE_PATH_BYTES = 3 * CREDIMUS_TOPIC_SIZE + 128 };
 
 /* A file has a handover for each epoch, and so no small bound. */
 int session_fetch(struct credimus_client *client, const char *path, struct reply *reply) {
@@ -36,6 +36,7 @@ int session_rely(struct credimus_client *client, struct slice file, struct credi
     reliance.size = sizeof reliance;
     reliance.now_us = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
     reliance.waivers |= client->waivers;
+    reliance.checkers = client->checkers[0] != '\0' ? client->checkers : NULL;
     judgement->size = sizeof *judgement;
     judgement->findings = &client->findings;
     return credimus_rely(client->trust, file.data, file.bytes, &reliance, client->scratch, sizeof client->scratch,
@@ -49,6 +50,8 @@ int session_refuse_unexpected(struct credimus_client *client, const char *what,
         {"allow-unpromised", "the waiver CREDIMUS_ALLOW_UNPROMISED"},
         {"allow-partial", "the waiver CREDIMUS_ALLOW_PARTIAL"},
         {"allow-broken-bound", "the waiver CREDIMUS_ALLOW_BROKEN_BOUND"},
+        {"allow-refuted", "the waiver CREDIMUS_ALLOW_REFUTED"},
+        {"checker", "the option checkers"},
         {"one-in", "the inquiry's one_in"},
         {"allow-independent", "the inquiry's allows_independent"},
         {"max-age", "the inquiry's not_before_us"},
@@ -69,7 +72,8 @@ struct session_wait {
     char id[QUESTION_TEXT_BYTES];
     struct credimus_inquiry inquiry;
     struct reply certificate;
-    struct reply jury_table; /* for a calibrated jury's case */
+    struct reply jury_table; /* for a calibrated jury's case; for a topic's question, its answers since */
+    bool is_tracked;
     bool may_wait;
 };
 
@@ -117,10 +121,12 @@ static int session_judge_verdict(struct credimus_client *client, const struct se
     const struct slice file = slice_of(wait->certificate.text, wait->certificate.bytes);
     const struct credimus_inquiry plain = {.demand.question = wait->inquiry.demand.question};
     const struct credimus_belief *belief = &client->findings.claim.belief;
-    const struct credimus_reliance reliance = {
-        .inquiry = wait->inquiry,
-        .jury_table = (const uint8_t *)(wait->jury_table.text != NULL ? wait->jury_table.text : ""),
-        .jury_table_size = wait->jury_table.bytes};
+    const uint8_t *proof = (const uint8_t *)(wait->jury_table.text != NULL ? wait->jury_table.text : "");
+    const struct credimus_reliance reliance = {.inquiry = wait->inquiry,
+                                               .jury_table = proof,
+                                               .answers = proof,
+                                               .jury_table_size = wait->is_tracked ? 0 : wait->jury_table.bytes,
+                                               .answers_size = wait->is_tracked ? wait->jury_table.bytes : 0};
     struct credimus_judgement judgement = {0};
     const char *fault = "";
     const int answer = session_rely(client, file, reliance, &judgement);
@@ -137,22 +143,28 @@ static int session_judge_verdict(struct credimus_client *client, const struct se
     return answer == CREDIMUS_HOLDS ? 0 : session_refuse_unexpected(client, "the verdict is valid, but", &judgement);
 }
 
-/* Where any table of the case's jury is, or an empty path. If the member hides the jury, the judge misses that proof. */
+/* Where any table of the case's jury is, or the answers since a question's seal, or an empty path. If the member hides the jury, the judge misses that proof. */
 static void session_put_table_path(const struct credimus_client *client, const json_t *question,
-                                   char ret_path[SESSION_TABLE_PATH_BYTES]) {
+                                   struct session_wait *wait, char ret_path[SESSION_TABLE_PATH_BYTES]) {
     const char *topic = reply_text(question, "topic", "");
     char escaped[3 * CREDIMUS_TOPIC_SIZE];
     ret_path[0] = '\0';
-    if (!json_is_object(json_object_get(question, "jury")) || strlen(topic) >= CREDIMUS_TOPIC_SIZE) return;
-    if ((client->waivers & (CREDIMUS_VALID_ONLY | CREDIMUS_ALLOW_BROKEN_BOUND)) != 0) return;
+    wait->is_tracked = strcmp(reply_text(question, "mode", ""), "tracked") == 0;
+    if ((!wait->is_tracked && !json_is_object(json_object_get(question, "jury"))) ||
+        strlen(topic) >= CREDIMUS_TOPIC_SIZE)
+        return;
+    if ((client->waivers & (CREDIMUS_VALID_ONLY | (wait->is_tracked ? 0 : CREDIMUS_ALLOW_BROKEN_BOUND))) != 0) return;
     path_escape(topic, escaped);
-    (void)snprintf(ret_path, SESSION_TABLE_PATH_BYTES, "/v1/topics/%s/table?limit=1", escaped);
+    (void)snprintf(ret_path, SESSION_TABLE_PATH_BYTES, "/v1/topics/%s/%s%s", escaped,
+                   wait->is_tracked ? "answers/table?subjects=false&since=" : "table?limit=1",
+                   wait->is_tracked ? wait->id : "");
 }
 
 /* A jury's spot checks end with it. Only the member says that it has ended, so the judge then misses that proof. */
 static int session_fetch_table(struct credimus_client *client, const char *path, struct session_wait *wait) {
     const int code = session_fetch(client, path, &wait->jury_table);
-    if (code != CREDIMUS_E_REFUSED || strcmp(client->outcome.name, status_name(STATUS_UNKNOWN_TOPIC)) != 0)
+    if (code != CREDIMUS_E_REFUSED ||
+        (!wait->is_tracked && strcmp(client->outcome.name, status_name(STATUS_UNKNOWN_TOPIC)) != 0))
         return code;
     reply_free(&wait->jury_table);
     return 0;
@@ -167,7 +179,7 @@ static int session_look(struct credimus_client *client, void *context) {
     int code = (wait->may_wait ? requests_await_object : requests_get_object)(client, path, &question);
     if (code == 0 && strcmp(reply_text(question.json, "status", ""), "open") == 0)
         code = session_is_open(client, question.json);
-    session_put_table_path(client, question.json, table_path);
+    session_put_table_path(client, question.json, wait, table_path);
     reply_free(&question);
     SESSION_TRY(code);
     (void)snprintf(path, sizeof path, "/v1/certificates/%s", wait->id);

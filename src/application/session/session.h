@@ -9,6 +9,7 @@
 
 #include "client/connection.h"
 #include "credimus/client.h"
+#include "wire/questions/track_terms.h"
 
 enum { SESSION_NAME_BYTES = CREDIMUS_ERROR_NAME_SIZE };
 /* No release will have a larger struct, so a larger size is one that was never set. */
@@ -37,6 +38,7 @@ struct credimus_client {
     _Atomic pid_t cancelled_in; /* the process of the latest cancel */
     uint32_t timeout_ms;
     uint32_t waivers;
+    char checkers[TRACK_CHECKERS_BYTES_MAX + 1];
     bool has_met;         /* the server has named our group, and no request has failed since */
     bool may_have_landed; /* a write of the present call */
     bool has_listened;    /* the present try has waited at the member, so no pause need follow it */

@@ -1,17 +1,19 @@
 /* credimus record: shows a topic's track record, as words, JSON or a report with plots. */
 #include <stdio.h>
 
+#include "cmd/ask/record_assets.h"
 #include "cmd/ask/record_report.h"
 #include "cmd/ask/record_view.h"
 #include "cmd/client/markings.h"
 #include "cmd/lists/topic_list.h"
 #include "cmd/options.h"
 
-enum { OPTION_TOPIC, OPTION_REPORT };
+enum { OPTION_TOPIC, OPTION_REPORT, OPTION_BY_ASSET };
 
 static const struct option_spec options[] = {
     {"topic", "NAME", "the topic of questions; required", 0},
     {"report", "FILE.html", "also write a report that plots the record and the reputations over time", 0},
+    {"by-asset", NULL, "show each asset's counts instead, in a topic with a period", 0},
     {0},
 };
 
@@ -29,6 +31,9 @@ static int record_run(const struct invocation *invocation) {
                *report = option_text(invocation, OPTION_REPORT, NULL);
     struct reply reply;
     if (topic == NULL) return command_misuse(invocation, "missing option: --topic NAME");
+    if (option_given(invocation, OPTION_BY_ASSET))
+        return report != NULL ? command_misuse(invocation, "give either --by-asset or --report")
+                              : record_assets_print(invocation, topic);
     int code = report != NULL ? record_note_marking(invocation, topic) : COMMAND_DONE;
     if (code == COMMAND_DONE) code = topic_list_get(invocation, topic, "/record", &reply);
     if (code != COMMAND_DONE) return code;
@@ -37,7 +42,7 @@ static int record_run(const struct invocation *invocation) {
         reply_print(reply.json);
     } else if (code == COMMAND_DONE) {
         record_view_print_head(reply.json);
-        record_view_print(reply.json);
+        record_view_print(reply.json, NULL);
         record_view_print_reputations(reply.json);
     }
     reply_free(&reply);
@@ -48,7 +53,7 @@ const struct command command_record = {
     .name = "record",
     .arguments = "MEMBER_DIR",
     .help = "Show a topic's track record, and why it holds verdicts back",
-    .more = "This is one member's word on the present. A verdict's certificate has the record at its seal.",
+    .more = "This is one member's word on the present. A verdict's certificate proves the record.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

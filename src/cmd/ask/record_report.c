@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
+#include "codec/cbor.h"
 #include "codec/rfc3339.h"
 #include "figures/track_report.h"
 #include "text/text.h"
@@ -15,6 +16,7 @@
 struct record_report {
     struct track track;
     struct slice hypotheses[TRACK_HYPOTHESES_MAX], members[MEMBERS_MAX];
+    uint8_t trusted[TRACK_CHECKERS_BYTES_MAX];
     struct track_report report;
 };
 
@@ -71,6 +73,16 @@ static struct track_counts record_report_counts(const json_t *json) {
                                  .staked = record_report_field(json, "staked")};
 }
 
+static struct name_list record_report_names(const json_t *names, uint8_t room[TRACK_CHECKERS_BYTES_MAX]) {
+    struct writer writer = writer_of(room, TRACK_CHECKERS_BYTES_MAX);
+    for (size_t i = 0; i < json_array_size(names); i++)
+        cbor_put_text(&writer, record_report_text(json_array_get(names, i)));
+    const struct name_list list = {(uint32_t)json_array_size(names), writer_slice(&writer)};
+    return writer_status(&writer) == STATUS_OK && name_list_valid(&list, TRACK_CHECKERS_BYTES_MAX) == STATUS_OK
+               ? list
+               : (struct name_list){0};
+}
+
 static bool record_report_take(const json_t *json, struct record_report *taken) {
     const json_t *hypotheses = json_object_get(json, "hypotheses"), *members = json_object_get(json, "members"),
                  *history = json_object_get(json, "history"), *terms = json_object_get(json, "terms");
@@ -104,7 +116,9 @@ static bool record_report_take(const json_t *json, struct record_report *taken) 
         .checker = record_report_text(json_object_get(json, "checker")),
         .check_one_in =
             (uint32_t)record_report_count(json_object_get(terms, "check_one_in"), TRACK_CHECK_ONE_IN_MAX)};
-    return track->one_in > 0 && track_record_valid(&track->record) == STATUS_OK;
+    const bool is_sound = track->one_in > 0 && track_record_valid(&track->record) == STATUS_OK;
+    track->record.trusted = record_report_names(json_object_get(json, "trusted"), taken->trusted);
+    return is_sound;
 }
 
 /* A line for each sentence, or for each trouble. */
@@ -145,16 +159,25 @@ int record_report_write(const struct invocation *invocation, const char *path, c
     return code;
 }
 
-void record_report_print_words(const json_t *record, const char *indent) {
+void record_report_print_words(const json_t *record, const char *outcome, const char *indent) {
     struct record_report *taken = calloc(1, sizeof *taken);
     char text[TRACK_WORDS_BYTES_MAX + 1] = "";
     struct writer writer = writer_of(text, TRACK_WORDS_BYTES_MAX);
     CHECK(taken != NULL);
-    if (record_report_take(record, taken))
-        track_words_put(&writer,
-                        &(struct track_words){&taken->track.record, taken->hypotheses, taken->track.one_in,
-                                              taken->report.checker, taken->report.check_one_in},
-                        indent);
+    if (record_report_take(record, taken)) {
+        struct track_words words = {&taken->track.record,
+                                    taken->hypotheses,
+                                    taken->track.one_in,
+                                    taken->report.checker,
+                                    taken->report.check_one_in,
+                                    .period_s = (uint32_t)record_report_count(
+                                        json_object_get(json_object_get(record, "terms"), "period"), PERIOD_MAX_S)};
+        for (uint32_t h = 0; h < taken->track.record.hypotheses_count && outcome != NULL && !words.has_outcome; h++) {
+            words.outcome = h;
+            words.has_outcome = slice_equal(taken->hypotheses[h], slice_of_text(outcome));
+        }
+        track_words_put(&writer, &words, indent);
+    }
     for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0';) {
         screen_clean(line);
         (void)puts(line);

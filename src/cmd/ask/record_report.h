@@ -8,6 +8,6 @@
  * "troubles" with a "cause" and a "remedy" each, and "remarks". Returns COMMAND_DONE, or prints the error and returns the exit status. */
 int record_report_write(const struct invocation *invocation, const char *path, const json_t *record);
 /* Prints its promise and its counts as sentences, or nothing if answers could not have made them. */
-void record_report_print_words(const json_t *record, const char *indent);
+void record_report_print_words(const json_t *record, const char *outcome, const char *indent);
 
 #endif

@@ -31,9 +31,17 @@ void record_view_print_question(const json_t *belief) {
             (void)printf("  favours %s, by %.2f nats\n", screen_cleaned(favourite, text, sizeof text),
                          json_number_value(json_object_get(report, "nats")));
     }
-    if (json_object_get(belief, "answer") != NULL)
-        (void)printf("  The checker has answered: %s\n",
-                     screen_cleaned(reply_text(belief, "answer", "?"), text, sizeof text));
+    if (json_object_get(belief, "answer") == NULL) return;
+    json_t *votes = json_object_get(belief, "answer_votes"), *vote;
+    const char *name, *lead = " (";
+    (void)printf("  The checker%s answered: %s", json_object_size(votes) > 1 ? "s have" : " has",
+                 screen_cleaned(reply_text(belief, "answer", "?"), text, sizeof text));
+    json_object_foreach(votes, name, vote) {
+        (void)printf("%s%s: %s", lead, screen_name(name),
+                     screen_cleaned(reply_text(votes, name, "?"), text, sizeof text));
+        lead = ", ";
+    }
+    (void)puts(json_object_size(votes) > 0 ? ")" : "");
 }
 
 json_t *record_view_peek(struct client *client, const json_t *owner) {
@@ -65,10 +73,10 @@ void record_view_print_head(const json_t *record) {
                  reply_whole(record, "sealed"), reply_whole(record, "one_in"), answered, reply_whole(record, "due"));
 }
 
-void record_view_print(const json_t *record) {
+void record_view_print(const json_t *record, const char *outcome) {
     char cause[RECORD_VIEW_TEXT_BYTES], remedy[RECORD_VIEW_TEXT_BYTES];
     const json_t *troubles = json_object_get(record, "troubles");
-    record_report_print_words(record, "  ");
+    record_report_print_words(record, outcome, "  ");
     for (size_t i = 0; i < json_array_size(troubles); i++) {
         const json_t *trouble = json_array_get(troubles, i);
         (void)printf("  %s: %s.\n    -> %s\n",

@@ -18,7 +18,7 @@ json_t *record_view_peek_all(struct client *client);
 /* One line with its counts of questions. */
 void record_view_print_head(const json_t *record);
 /* The promise and the counts in words, and each trouble with what ends it. */
-void record_view_print(const json_t *record);
+void record_view_print(const json_t *record, const char *outcome); /* that comes first; may be NULL */
 void record_view_print_reputations(const json_t *record);
 
 #endif

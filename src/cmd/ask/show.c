@@ -50,8 +50,9 @@ static const struct option_spec options[] = {
      0},
     {"sort", "newest|changed|surest|unsurest|margin|title", "the order of the list (default: oldest first)", 0},
     {"ids", NULL, "print only ids and titles, separated by a tab, for scripts", 0},
-    {"topic", "NAME", "QUESTION is a subject of this topic", 0},
-    {"at", "TIME", "in a series: the round that has this time, or was this long ago (default: the latest)", 0},
+    {"topic", "NAME", "QUESTION is a subject of this topic, or an asset; none: its only asset", 0},
+    {"at", "TIME",
+     "of a series or an asset: the period that has this time, or was this long ago (default: the latest)", 0},
     {"odds", NULL, "for a subject of a list, also show its odds and the terms", 0},
     {0},
 };
@@ -342,7 +343,7 @@ static void show_print_record(struct client *client, const json_t *belief) {
     json_t *record = record_view_peek(client, belief);
     if (record == NULL) return;
     (void)puts("\nThe topic's track record, as it is now:");
-    record_view_print(record);
+    record_view_print(record, reply_text(belief, "outcome", NULL));
     json_decref(record);
 }
 
@@ -412,7 +413,7 @@ static int show_run(const struct invocation *invocation) {
     const char *how;
     struct client *client;
     struct questions_filter filter = {0};
-    bool one = invocation->arguments_count > 1;
+    bool one = invocation->arguments_count > 1 || option_given(invocation, OPTION_TOPIC);
     int code = option_word(invocation, OPTION_READ, reads, "committed", &how);
     if (code == COMMAND_DONE) code = take_filter(invocation, &filter);
     if (code == COMMAND_DONE && one && has_filter(invocation))
@@ -421,8 +422,6 @@ static int show_run(const struct invocation *invocation) {
             "filters such as --open, --mine and --text apply to the list; leave out QUESTION to use them");
     if (code == COMMAND_DONE && option_given(invocation, OPTION_AT) && !option_given(invocation, OPTION_TOPIC))
         code = command_misuse(invocation, "--at needs --topic NAME");
-    if (code == COMMAND_DONE && !one && option_given(invocation, OPTION_TOPIC))
-        code = command_misuse(invocation, "--topic needs a subject in place of QUESTION");
     if (code == COMMAND_DONE && one) code = show_aim(invocation, how, path);
     if (code == COMMAND_DONE && !one && option_given(invocation, OPTION_READ))
         code = command_misuse(invocation, "--read needs a QUESTION; the list always shows what is committed");

@@ -18,6 +18,7 @@
 #include "cmd/client/client.h"
 #include "cmd/client/markings.h"
 #include "cmd/command.h"
+#include "cmd/import/export_questions.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/lists/topic_list.h"
 #include "cmd/options.h"
@@ -88,7 +89,8 @@ struct export {
     } * lists; /* those with covers, once a STIX export has met them */
     size_t lists_count;
     uint64_t min_support;
-    bool is_of_list;            /* --topic names one */
+    bool is_of_list;  /* --topic names one */
+    char marking[16]; /* of that topic, if it is one of questions that is exported by its tables; else empty */
     long long incomplete_below; /* as the first page said */
     uint64_t time_us;
     char time[RFC3339_BYTES];
@@ -321,9 +323,7 @@ static void put_row(FILE *out, const json_t *belief, size_t h) {
 }
 
 static void export_begin_csv(struct export *export) {
-    (void)fputs("question,title,mode,status,outcome,finality,height,hypothesis,posterior,log_odds_quanta,flip_margin,"
-                "contributors,items,certificate_sha256,subject,marking\r\n",
-                export->out);
+    (void)fprintf(export->out, EXPORT_CSV_HEADER "%s\r\n", export->marking[0] != '\0' ? EXPORT_CSV_ANSWERS : "");
 }
 
 /* A row for each hypothesis, or one for a number or a case. */
@@ -527,10 +527,39 @@ static int export_take_all(struct export *export) {
     return code;
 }
 
+static int export_put_table(void *context, struct slice text) {
+    struct export *export = context;
+    (void)fwrite(text.data, 1, text.bytes, export->out);
+    return export_flush(export);
+}
+
+static int export_take_tables(struct export *export) {
+    const struct invocation *invocation = export->invocation;
+    struct export_questions questions = {invocation,
+                                         export->client,
+                                         option_text(invocation, OPTION_TOPIC, ""),
+                                         export->marking,
+                                         .is_json = export->format->end != NULL,
+                                         .put = export_put_table,
+                                         .context = export};
+    markings_note_name(export->marking);
+    const int code = export_questions_write(&questions);
+    export->questions = export->elements = questions.count;
+    if (code != COMMAND_DONE || !questions.is_incomplete) return code;
+    if (!option_given(invocation, OPTION_INCOMPLETE))
+        return command_refuse(
+            invocation, status_name(STATUS_MISSING),
+            "the export is incomplete: this member's log lacks the topic's first questions or answers. Use another member, or add --allow-incomplete");
+    (void)fputs("credimus export: the topic's first questions or answers are missing\n", stderr);
+    return COMMAND_DONE;
+}
+
 static int export_write(struct export *export) {
     const struct invocation *invocation = export->invocation;
     export->format->begin(export);
-    int code = invocation->arguments_count == 1 ? export_take_all(export) : COMMAND_DONE;
+    int code = invocation->arguments_count > 1 ? COMMAND_DONE
+               : export->marking[0] != '\0'    ? export_take_tables(export)
+                                               : export_take_all(export);
     for (uint32_t i = 1; i < invocation->arguments_count && code == COMMAND_DONE; i++)
         code = export_take_named(export, invocation->arguments[i]);
     if (code != COMMAND_DONE) return code;
@@ -619,6 +648,9 @@ static int export_read_filters(struct export *export) {
     code = topic_list_get(invocation, topic, "", &reply);
     if (code != COMMAND_DONE) return code;
     export->is_of_list = strcmp(reply_text(reply.json, "kind", "list"), "list") == 0;
+    if (record_view_is(reply.json) && !export->format->has_patterns && invocation->arguments_count == 1 &&
+        !option_given(invocation, OPTION_CERTIFICATES) && export->min_support == 0)
+        (void)snprintf(export->marking, sizeof export->marking, "%s", reply_text(reply.json, "marking", "?"));
     reply_free(&reply);
     return COMMAND_DONE;
 }
@@ -645,12 +677,12 @@ static int export_run(const struct invocation *invocation) {
     if (pattern != NULL && invocation->arguments_count != 2)
         return command_misuse(invocation, "--pattern needs exactly one question");
     while (index < 2 && strcmp(formats[index], format) != 0) index++;
+    export.format = &writers[index];
     code = export_read_filters(&export);
     if (code == COMMAND_DONE) code = make_folder(invocation);
     if (code != COMMAND_DONE) return code;
     code = client_open(invocation, invocation->arguments[0], false, &export.client);
     if (code != COMMAND_DONE) return code;
-    export.format = &writers[index];
     export.markings = json_object();
     export.time_us = command_wall_us();
     rfc3339_put(export.time_us, RFC3339_MILLIS, export.time);

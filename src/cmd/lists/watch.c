@@ -200,6 +200,8 @@ static int watch_check_options(const struct invocation *invocation) {
     if (is_verified && (option_given(invocation, WATCH_ENTRIES) || !option_given(invocation, WATCH_TOPIC)))
         return command_misuse(
             invocation, "--genesis needs --topic NAME, and takes no --entries; for a list, use `credimus follow`");
+    if (option_given(invocation, WATCH_ANSWERS) && option_given(invocation, WATCH_ONE_IN))
+        return command_misuse(invocation, "answers have no bound, so --answers takes no --one-in");
     return options_check_topic(invocation, option_text(invocation, WATCH_TOPIC, TOPIC_THREATS));
 }
 

@@ -106,17 +106,20 @@ static int watch_miss_table(struct watch_run *run, const struct reply *reply) {
 
 static int watch_take_table(struct watch_run *run, bool is_now) {
     struct watcher *watcher = run->watcher;
-    const struct verified_table *table = &run->reliance.result.table;
+    const struct verify_result *result = &run->reliance.result;
+    const bool is_list = result->claim == CLAIM_ANSWERS;
+    const struct docket_position *until = is_list ? &result->answers.until : &result->table.until;
     char position[DOCKET_POSITION_BYTES];
-    run->promised = num_max_u64(run->promised, table->until.number + table->sealed_later);
+    run->promised = num_max_u64(run->promised, is_list ? result->track.present.answers.number
+                                                       : until->number + result->table.sealed_later);
     if (run->goal == 0) run->goal = run->promised;
     run->behind_us = 0;
     watch_say(watcher, "");
     /* "Now" is the signed count, so a member can't choose an old row to begin at. */
     if (is_now) run->skipped = run->promised;
-    watch_lines_print_table(&run->reliance.result, &run->reliance.terms, run->skipped);
-    const int code = watch_move_to(watcher, docket_position_text(&table->until, position));
-    const bool is_behind = table->until.number < (watch_is_once(run) ? run->goal : run->promised);
+    (is_list ? watch_lines_print_answers : watch_lines_print_table)(&run->reliance, run->skipped);
+    const int code = watch_move_to(watcher, docket_position_text(until, position));
+    const bool is_behind = until->number < (watch_is_once(run) ? run->goal : run->promised);
     return code != COMMAND_DONE || is_behind ? code : watch_await_news(run);
 }
 
@@ -129,8 +132,9 @@ static int watch_step_table(struct watch_run *run) {
     bool has_news;
     if (strcmp(position, "start") == 0) position = "0";
     (void)snprintf(run->cursor, sizeof run->cursor, "now");
-    (void)snprintf(path, sizeof path, "/v1/topics/%s/table?limit=%d%s%s", run->topic, is_now ? 1 : WATCH_ROWS,
-                   is_now ? "" : "&after=", is_now ? "" : position);
+    const bool is_list = run->reliance.policy.wanted == WANTED_ANSWERS;
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/%stable?limit=%d%s%s", run->topic, is_list ? "answers/" : "",
+                   is_now ? 1 : WATCH_ROWS, is_now && !is_list ? "" : "&after=", is_now && !is_list ? "" : position);
     int code = watch_listen(run, &has_news);
     if (code == COMMAND_DONE) code = watch_get(run->watcher, path, true, &reply);
     if (code != COMMAND_DONE) return code;
@@ -243,8 +247,12 @@ static int watch_step_kind(struct watch_run *run) {
         return command_refuse(
             invocation, status_name(STATUS_BAD_FORMAT),
             "\"%s\" is no position of this topic's verified lines; begin anew, with --after now or start", position);
+    if (is_series && (option_given(invocation, WATCH_ANSWERS) || option_given(invocation, WATCH_ONE_IN)))
+        return command_misuse(invocation, "%s is a series, which has no answers and no bound", run->topic);
     run->step = is_series ? watch_step_rounds : watch_step_table;
-    run->reliance.policy.wanted = is_series ? WANTED_BELIEF : WANTED_TABLE;
+    run->reliance.policy.wanted = is_series                                 ? WANTED_BELIEF
+                                  : option_given(invocation, WATCH_ANSWERS) ? WANTED_ANSWERS
+                                                                            : WANTED_TABLE;
     run->reliance.terms.waivers |= is_series ? JUDGE_VALID_ONLY : JUDGE_ALLOW_PARTIAL;
     return COMMAND_DONE;
 }
@@ -264,7 +272,9 @@ int watch_verified(struct watcher *watcher) {
     reliance->terms = (struct judge_terms){
         .checkers = option_text(invocation, WATCH_CHECKER, NULL),
         .wants_present = true,
-        .waivers = (option_given(invocation, WATCH_ALLOW_BROKEN_BOUND) ? JUDGE_ALLOW_BROKEN_BOUND : 0u)};
+        .judges_rows = true,
+        .waivers = (option_given(invocation, WATCH_ALLOW_BROKEN_BOUND) ? JUDGE_ALLOW_BROKEN_BOUND : 0u) |
+                   (option_given(invocation, WATCH_ALLOW_REFUTED) ? JUDGE_ALLOW_REFUTED : 0u)};
     if (code == COMMAND_DONE) code = trusting_load(invocation, WATCH_GENESIS, WATCH_ROSTER, &reliance->trusting);
     if (code == COMMAND_DONE) code = trusting_recall(invocation, NULL, &reliance->trusting);
     while ((code == COMMAND_DONE || code == WATCH_AGAIN) && !watcher->is_done) code = run->step(run);

@@ -1,4 +1,4 @@
-/* credimus gate: waits for the verdict of a jury or a topic of questions, fetches its certificate and verifies it. The member only says when; all that
+/* credimus gate: waits for the verdict of a jury, a topic of questions or a series, fetches its certificate and verifies it. The member only says when; all that
  * the exit status depends on is in the certificate. */
 #include <time.h>
 
@@ -20,16 +20,18 @@ enum {
     OPTION_OUTPUT,
     OPTION_ANY,
     OPTION_CHECKED_WITHIN,
-    OPTION_CHECKER,
     OPTION_TOPIC,
+    OPTION_CHECKER,
     OPTION_GENESIS,
     OPTION_ALLOW_BROKEN_BOUND,
+    OPTION_ALLOW_REFUTED,
     OPTION_EXPECT,
     OPTION_ONE_IN,
     OPTION_MIN_ACCURACY,
     OPTION_MIN_PROBABILITY,
     OPTION_MIN_MARGIN,
-    OPTION_MIN_SUPPORT
+    OPTION_MIN_SUPPORT,
+    OPTION_MAX_AGE
 };
 
 static const struct option_spec options[] = {
@@ -38,11 +40,12 @@ static const struct option_spec options[] = {
     {"any", NULL, "instead of --expect: let every verdict pass, but no undecided case", 0},
     {"checked-within", "TIME",
      "require that the jury's last spot check found its bound kept, on the cases from within this time", 0},
-    {"checker", "NAME,...", "with --checked-within: require that one of these members has answered that check", 0},
-    {"topic", "NAME", "the jury, or the topic of questions", 0},
+    {"topic", "NAME", "the jury, the topic of questions, or the series", 0},
+    VERIFY_CHECKER_OPTION,
     TRUSTING_OPTION,
     VERIFY_BROKEN_BOUND_OPTION,
-    {"expect", "HYPOTHESIS", "the verdict that passes (default: pass)", 0},
+    VERIFY_REFUTED_OPTION,
+    {"expect", "HYPOTHESIS", "the verdict that passes (default: pass; in a series, any)", 0},
     {"one-in", "K",
      "require a bound of 1 wrong verdict in K, if cases are like the known ones or the checker answers truly", 0},
     {"min-accuracy", "P",
@@ -50,7 +53,8 @@ static const struct option_spec options[] = {
     {"min-probability", "P", "require at least this claimed probability, like 0.9", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
     {"min-support", "N", "require a verdict with at least this support", 0},
-    {"max-age", "TIME", "require a verdict no older than this", 0},
+    {"max-age", "TIME", "require a verdict no older than this (default, except in a jury: 1h, or the newest period)",
+     0},
     PINNED_OPTION,
     {0},
 };
@@ -61,8 +65,12 @@ enum { GATE_AGAIN = -1 };
 struct gate_wait {
     const struct invocation *invocation;
     struct client *client;
-    bool knows_jury, is_of_questions, is_calibrated;
-    struct reply table;
+    bool knows_jury, is_of_questions, is_series, is_calibrated;
+    struct period period; /* of a series, or of the asset that the subject names; else zeros */
+    uint64_t looked_us, until_us;
+    char subject[SUBJECT_BYTES_MAX + 1]; /* that the certificate must have */
+    char max_age[32];                    /* for a stale round; else empty */
+    struct reply table, answers;
     struct reply check; /* with --checked-within, like the next two */
     uint64_t within_us, since_s;
     char outcome[SUBJECT_BYTES_MAX + 1];     /* by the member's word; empty if there is none */
@@ -109,8 +117,8 @@ static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_
     else if (strcmp(check, "fetching") == 0)
         code = gate_wait_for(wait, "Waiting for the member to fetch the jury's last spot check from the others.");
     else if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_QUESTION)) == 0)
-        code = gate_wait_for(wait,
-                             wait->is_of_questions ? "Waiting for the first report." : "Waiting for the first vote.");
+        code = gate_wait_for(wait, wait->is_of_questions || wait->is_series ? "Waiting for the first report."
+                                                                            : "Waiting for the first vote.");
     else if (ret_reply->status == 429 || ret_reply->status >= 502)
         code = gate_wait_for(wait, "Waiting for the member, or for the signatures on the verdict.");
     else if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_TOPIC)) == 0)
@@ -127,9 +135,15 @@ static int gate_check_jury(const struct invocation *invocation, const json_t *to
     const char *expect = option_text(invocation, OPTION_EXPECT, "pass");
     const json_t *hypotheses = json_object_get(topic, "hypotheses");
     char names[256] = "";
-    if (!is_of_questions && strcmp(reply_text(topic, "kind", ""), "jury") != 0)
+    const char *kind = reply_text(topic, "kind", "");
+    if (!is_of_questions && strcmp(kind, "jury") != 0 && strcmp(kind, "series") != 0)
         return command_misuse(invocation,
-                              "this topic is not a jury, nor one of questions; use certificate and verify");
+                              "this topic is not a jury, a series or one of questions; use certificate and verify");
+    if (!is_of_questions && option_given(invocation, OPTION_CHECKER) &&
+        !option_given(invocation, OPTION_CHECKED_WITHIN))
+        return command_misuse(invocation, "--checker needs --checked-within, or a topic of questions");
+    if (invocation->arguments[1] == NULL && (!is_of_questions || reply_whole(topic, "period") == 0))
+        return command_misuse(invocation, "missing argument: SUBJECT; only a topic with a period can do without");
     if (option_given(invocation, OPTION_CHECKED_WITHIN) && json_object_get(topic, "checkers") == NULL)
         return command_misuse(invocation, "--checked-within needs a jury that was proposed with --checkers");
     for (uint32_t option = OPTION_MIN_PROBABILITY; is_of_questions && option <= OPTION_MIN_SUPPORT; option++)
@@ -138,7 +152,7 @@ static int gate_check_jury(const struct invocation *invocation, const json_t *to
                 invocation,
                 "--%s: a question with a track record has no probability, margin or support; use --one-in or --min-accuracy",
                 options[option].name);
-    if (option_given(invocation, OPTION_ANY)) return COMMAND_DONE;
+    if (option_given(invocation, OPTION_ANY) || strcmp(kind, "series") == 0) return COMMAND_DONE;
     for (size_t i = 0; i < json_array_size(hypotheses); i++) {
         const char *name = json_string_value(json_array_get(hypotheses, i));
         size_t used = strlen(names);
@@ -160,6 +174,12 @@ static int gate_look_at_jury(struct gate_wait *wait) {
     if (code != COMMAND_DONE) return code;
     wait->knows_jury = true;
     wait->is_of_questions = strcmp(reply_text(reply.json, "kind", ""), topic_kind_name(MODE_TRACKED)) == 0;
+    wait->is_series = strcmp(reply_text(reply.json, "kind", ""), "series") == 0;
+    struct slice asset;
+    uint64_t start_us;
+    if (wait->is_series || period_subject_split(slice_of_text(wait->subject), &asset, &start_us) != STATUS_OK)
+        wait->period = (struct period){(uint32_t)reply_whole(reply.json, "period"),
+                                       (uint32_t)reply_whole(reply.json, "period_offset")};
     code = gate_check_jury(wait->invocation, reply.json, wait->is_of_questions);
     reply_free(&reply);
     return code;
@@ -191,6 +211,50 @@ static int gate_look_at_last_check(struct gate_wait *wait) {
     return gate_get_of_jury(wait, rest, &wait->check);
 }
 
+/* Under rules 13 there is no such list, and an ended topic has none. If the judge needs it, it misses it. */
+static int gate_look_at_answers(struct gate_wait *wait, const char *question) {
+    char path[ROUND_PATH_BYTES];
+    struct config_detail detail;
+    reply_free(&wait->answers);
+    if (wait->outcome[0] == '\0') return COMMAND_DONE;
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/answers/table?subjects=false&since=%s",
+                   option_text(wait->invocation, OPTION_TOPIC, ""), question);
+    if (client_get_text(wait->client, path, &wait->answers, &detail) != STATUS_OK)
+        return gate_wait_for(wait, detail.text);
+    const long status = wait->answers.status;
+    if (status != 200) reply_free(&wait->answers);
+    return status == 429 || status >= 502 ? gate_wait_for(wait, "Waiting for the signatures on the topic's answers.")
+                                          : COMMAND_DONE;
+}
+
+/* The member names the asset's newest period, and the judge says whether that is new enough. One that is not is worth a wait while the
+ * newest may still come: half a period, which is the longest window by default. */
+static int gate_look_at_period(struct gate_wait *wait, const json_t *question) {
+    const uint64_t length_us = period_length_us(wait->period);
+    const char *name = wait->invocation->arguments[1];
+    struct slice asset;
+    uint64_t start_us, newest_us;
+    if (period_subject_split(slice_of_text(reply_text(question, "subject", "")), &asset, &start_us) != STATUS_OK ||
+        !period_valid(wait->period) || !period_asset_valid(slice_of_text(name != NULL ? name : "")) ||
+        period_start_of(wait->period, wait->looked_us - length_us, &newest_us) != STATUS_OK)
+        return command_refuse(wait->invocation, status_name(STATUS_BAD_FORMAT),
+                              "the member names no period of this asset");
+    struct writer subject = writer_of(wait->subject, SUBJECT_BYTES_MAX);
+    period_subject_put(&subject, slice_of_text(name != NULL ? name : ""), start_us);
+    wait->subject[subject.bytes] = '\0';
+    const bool may_come = wait->looked_us < num_min_u64(newest_us + length_us + length_us / 2, wait->until_us);
+    if (start_us >= newest_us || !may_come || option_given(wait->invocation, OPTION_MAX_AGE)) return COMMAND_DONE;
+    return gate_wait_for(wait, "Waiting for the first report on the newest period.");
+}
+
+/* No certificate has a series' period. So the member's word can only make the default age shorter: the round before the last may still be
+ * the newest that is sealed. */
+static void gate_look_at_round(struct gate_wait *wait) {
+    const uint64_t age_s = UINT64_C(3) * wait->period.length_s;
+    if (age_s > 0 && age_s < JUDGE_AGE_US / 1000000 && !option_given(wait->invocation, OPTION_MAX_AGE))
+        (void)snprintf(wait->max_age, sizeof wait->max_age, "%llus", (unsigned long long)age_s);
+}
+
 /* Any table proves what the jury's spot checks have found. */
 static int gate_look_at_checks(struct gate_wait *wait) {
     const uint64_t now_us = command_wall_us();
@@ -206,6 +270,7 @@ static int gate_look_at_checks(struct gate_wait *wait) {
 static int gate_look(struct gate_wait *wait, const char *path, struct reply *ret_certificate) {
     char certificate[64];
     struct reply reply;
+    wait->looked_us = command_wall_us();
     int code = gate_look_at_jury(wait);
     if (code == COMMAND_DONE) code = gate_get(wait, path, &reply);
     if (code != COMMAND_DONE) return code;
@@ -213,19 +278,24 @@ static int gate_look(struct gate_wait *wait, const char *path, struct reply *ret
     (void)snprintf(wait->outcome, sizeof wait->outcome, "%s", reply_text(reply.json, "outcome", ""));
     wait->is_calibrated = json_is_object(json_object_get(reply.json, "jury"));
     if (strcmp(reply_text(reply.json, "status", ""), "open") == 0) code = gate_wait_for_round(wait, reply.json);
+    if (code == COMMAND_DONE && wait->is_of_questions && wait->period.length_s > 0)
+        code = gate_look_at_period(wait, reply.json);
+    if (wait->is_series) gate_look_at_round(wait);
     reply_free(&reply);
     if (code == COMMAND_DONE) code = gate_get(wait, certificate, ret_certificate);
-    if (code == COMMAND_DONE) code = gate_look_at_checks(wait);
+    if (code == COMMAND_DONE)
+        code = wait->is_of_questions ? gate_look_at_answers(wait, strrchr(certificate, '/') + 1)
+                                     : gate_look_at_checks(wait);
     if (code != COMMAND_DONE) reply_free(ret_certificate);
     return code;
 }
 
 static int gate_fetch(struct gate_wait *wait, const char *path, uint64_t timeout_us, struct reply *ret_certificate) {
-    uint64_t begun_us = command_wall_us();
+    wait->until_us = command_wall_us() + timeout_us;
     for (long pause_ms = GATE_PAUSE_FIRST_MS;; pause_ms += pause_ms < GATE_PAUSE_MAX_MS ? pause_ms / 4 : 0) {
         int code = gate_look(wait, path, ret_certificate);
         if (code != GATE_AGAIN) return code;
-        if (command_wall_us() >= begun_us + timeout_us)
+        if (wait->looked_us >= wait->until_us)
             return command_refuse(wait->invocation, status_name(STATUS_NOT_FINAL), "no verdict within --timeout. %s",
                                   wait->said);
         (void)nanosleep(&(struct timespec){pause_ms / 1000, pause_ms % 1000 * 1000000}, NULL);
@@ -248,15 +318,21 @@ static int gate_verify(const struct gate_wait *wait, struct slice certificate) {
     struct command command = command_verify;
     struct invocation verify = {.command = &command, .json = invocation->json, .arguments_count = 1};
     command.name = invocation->command->name;
-    verify.arguments[0] = invocation->arguments[1];
+    verify.arguments[0] = wait->subject;
     for (uint32_t option = OPTION_TOPIC; options[option].name != NULL; option++)
         gate_set(&verify, options[option].name, invocation->values[option]);
     gate_set(&verify, "expect",
-             option_given(invocation, OPTION_ANY) ? wait->outcome : option_text(invocation, OPTION_EXPECT, "pass"));
-    gate_set(&verify, "subject", invocation->arguments[1]);
+             option_given(invocation, OPTION_ANY)
+                 ? wait->outcome
+                 : option_text(invocation, OPTION_EXPECT, wait->is_series ? wait->outcome : "pass"));
+    gate_set(&verify, "subject", wait->subject);
+    if (wait->max_age[0] != '\0') gate_set(&verify, "max-age", wait->max_age);
     if (certificate.data == NULL) return verify_check_options(&verify);
-    const struct judge_terms terms = {.checkers = option_text(invocation, OPTION_CHECKER, NULL),
+    const struct judge_terms terms = {.now_us = wait->is_of_questions ? wait->looked_us : 0,
+                                      .wants_recent = true,
+                                      .wants_newest = wait->is_of_questions && wait->period.length_s > 0,
                                       .proofs = {.table = gate_bytes_of(&wait->table),
+                                                 .answers = gate_bytes_of(&wait->answers),
                                                  .wants_kept = option_given(invocation, OPTION_CHECKED_WITHIN),
                                                  .since_s = wait->since_s,
                                                  .check = gate_bytes_of(&wait->check)}};
@@ -275,12 +351,14 @@ static int gate_run(const struct invocation *invocation) {
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "timeout", timeout);
     if (within != NULL && options_duration(within, &wait.within_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "checked-within", within);
-    if (within == NULL && option_given(invocation, OPTION_CHECKER))
-        return command_misuse(invocation, "--checker needs --checked-within");
     if (option_given(invocation, OPTION_ANY) && option_given(invocation, OPTION_EXPECT))
         return command_misuse(invocation, "give either --any or --expect");
     int code = round_path(invocation, option_text(invocation, OPTION_TOPIC, NULL), "question",
                           invocation->arguments[1], path);
+    const char *subject = invocation->arguments[1] != NULL ? invocation->arguments[1] : "";
+    if (code == COMMAND_DONE &&
+        snprintf(wait.subject, sizeof wait.subject, "%s", subject) >= (int)sizeof wait.subject)
+        code = command_misuse(invocation, "a subject has at most %d bytes", SUBJECT_BYTES_MAX);
     if (code == COMMAND_DONE) code = gate_verify(&wait, (struct slice){NULL, 0});
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &wait.client);
     if (code != COMMAND_DONE) return code;
@@ -293,22 +371,24 @@ static int gate_run(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = gate_verify(&wait, certificate);
     reply_free(&reply);
     reply_free(&wait.table);
+    reply_free(&wait.answers);
     reply_free(&wait.check);
     return code;
 }
 
 const struct command command_gate = {
     .name = "gate",
-    .arguments = "MEMBER_DIR SUBJECT",
+    .arguments = "MEMBER_DIR [SUBJECT]",
     .help = "Wait for a verdict in a topic, then fetch its certificate and verify it",
     .exit_statuses =
         "0: the group certified the expected verdict, and it meets your requirements.\n"
         "1: there was no verdict in time, or no valid certificate.\n"
         "2: a usage error, such as a topic or an answer that the group does not have.\n"
-        "3: the group decided otherwise or could not decide, the bound is broken, or a requirement is not met.",
+        "3: the group decided otherwise or could not decide, the verdict is old or refuted, or a requirement is not met.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,
+    .may_lack_last = true,
     .json = true,
     .remote = true,
     .run = gate_run,

@@ -19,6 +19,10 @@ int round_path(const struct invocation *invocation, const char *topic, const cha
     if (topic == NULL) return command_misuse(invocation, "missing option: --topic NAME");
     int code = options_check_topic(invocation, topic);
     if (code != COMMAND_DONE) return code;
+    if (subject == NULL) {
+        (void)snprintf(ret_path, ROUND_PATH_BYTES, "/v1/topics/%s/%s?subject=", topic, resource);
+        return COMMAND_DONE;
+    }
     subject_of(slice_of_text(subject), &spelled);
     if (spelled.bytes == 0) return command_misuse(invocation, "the subject is blank");
     /* Only the member knows whether this topic respells its subjects. */

@@ -8,7 +8,7 @@
 
 enum { ROUND_PATH_BYTES = 3 * SUBJECT_BYTES_MAX + TOPIC_NAME_BYTES_MAX + 256 };
 
-/* "/v1/topics/TOPIC/RESOURCE?subject=SUBJECT". `topic` may be NULL, if its option is missing. Returns COMMAND_DONE, or
+/* "/v1/topics/TOPIC/RESOURCE?subject=SUBJECT". `topic` may be NULL, if its option is missing, and `subject` for a topic's only asset. Returns COMMAND_DONE, or
  * prints the error and returns COMMAND_USAGE. */
 int round_path(const struct invocation *invocation, const char *topic, const char *resource, const char *subject,
                char ret_path[ROUND_PATH_BYTES]);

@@ -232,12 +232,13 @@ int output_keep(const struct invocation *invocation, const char *path, struct sl
 }
 
 void output_put_cell(FILE *out, const char *text) {
-    (void)fputc('"', out);
+    const char first = text[strspn(text, " \t\r\n")];
+    (void)putc_unlocked('"', out);
     bool is_number = text[0] == '-' && text[1] != '\0' && text[1 + strspn(text + 1, "0123456789.")] == '\0';
-    if (text[0] != '\0' && strchr("=+-@", text[0]) != NULL && !is_number) (void)fputc('\'', out);
+    if (first != '\0' && strchr("=+-@", first) != NULL && !is_number) (void)putc_unlocked('\'', out);
     for (; *text != '\0'; text++) {
-        if (*text == '"') (void)fputc('"', out);
-        (void)fputc(*text, out);
+        if (*text == '"') (void)putc_unlocked('"', out);
+        (void)putc_unlocked(*text, out);
     }
-    (void)fputc('"', out);
+    (void)putc_unlocked('"', out);
 }

@@ -34,6 +34,7 @@ enum { DEMO_LIARS = 2, DEMO_ARGUMENTS_MAX = 10 };
 #define DEMO_OWNER_FOLDER    "alone"
 #define DEMO_OWNER_MEMBER    "alone/m0"
 #define DEMO_FOLLOWER_FOLDER "state"
+#define DEMO_CHECKER         "m2" /* of the office */
 #define DEMO_EARNED          "office.cert"
 #define DEMO_DIGITS          "digits.cert"
 #define DEMO_LIST            "list.cert"

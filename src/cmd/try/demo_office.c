@@ -11,8 +11,7 @@
 #include "http/page.h"
 #include "text/text.h"
 
-#define OFFICE_CHECKER "m2"
-#define OFFICE_BATCH   "office.csv"
+#define OFFICE_BATCH "office.csv"
 
 enum { OFFICE_CHECKER_PLACE = 2, OFFICE_MINUTES = 2000, OFFICE_BATCH_MINUTES = 200, OFFICE_COLUMNS = 50 };
 enum { OFFICE_NAME_BYTES = 16 };
@@ -89,7 +88,7 @@ static bool office_is_answered(struct demo *demo) {
 static int office_adopt_topic(struct demo *demo) {
     const int code = demo_adopt(
         demo, DEMO_OFFICE,
-        DEMO_WORDS("--kind=question", "--hypotheses=empty,occupied", "--one-in=20", "--checker", OFFICE_CHECKER));
+        DEMO_WORDS("--kind=question", "--hypotheses=empty,occupied", "--one-in=20", "--checker", DEMO_CHECKER));
     return code == COMMAND_DONE ? demo_wait(demo, "all members know the topic", office_is_known_to_all) : code;
 }
 
@@ -110,7 +109,7 @@ static int office_play_batch(struct demo *demo) {
     if (code == COMMAND_DONE) code = office_write_batch(demo, &sensor_files[0], false);
     if (code == COMMAND_DONE)
         code = demo_run_unseen(demo, COMMAND_DONE,
-                               DEMO_WORDS("answer", OFFICE_CHECKER, "--from", OFFICE_BATCH, "--topic", DEMO_OFFICE));
+                               DEMO_WORDS("answer", DEMO_CHECKER, "--from", OFFICE_BATCH, "--topic", DEMO_OFFICE));
     return code == COMMAND_DONE ? demo_wait(demo, "the answers are counted", office_is_answered) : code;
 }
 
@@ -168,9 +167,10 @@ static int office_verify_last(struct demo *demo) {
         code = demo_run_unseen(demo, COMMAND_DONE,
                                DEMO_WORDS("certificate", "m3", subject, "--topic", DEMO_OFFICE, "-o", DEMO_EARNED));
     if (code != COMMAND_DONE) return code;
-    demo_say("A verdict's certificate has the record at that time. Anybody can check it offline:");
-    return demo_run_abridged(demo, (const char *const[]){"OK", "decided", "Of ", "signed", NULL},
-                             DEMO_WORDS("verify", DEMO_EARNED, "--genesis", GENESIS_FILE, "--topic", DEMO_OFFICE));
+    demo_say("A verdict's certificate has the record. Anybody who trusts the checker can check it offline:");
+    return demo_run_abridged(demo, (const char *const[]){"OK", "decided", "It has", "Of ", "signed", NULL},
+                             DEMO_WORDS("verify", DEMO_EARNED, "--genesis", GENESIS_FILE, "--topic", DEMO_OFFICE,
+                                        "--checker", DEMO_CHECKER));
 }
 
 int demo_tell_office(struct demo *demo) {
@@ -178,7 +178,7 @@ int demo_tell_office(struct demo *demo) {
     demo_say(
         "Each member is a process with its own key. Is an office empty or occupied? "
         "Six members report what real sensors show, minute by minute. m0 and m1 always report the opposite of the truth. "
-        "After every %d minutes, " OFFICE_CHECKER " tells the group what was true.",
+        "After every %d minutes, " DEMO_CHECKER " tells the group what was true.",
         OFFICE_BATCH_MINUTES);
     int code = demo_start_group(demo);
     if (code == COMMAND_DONE) code = office_adopt_topic(demo);

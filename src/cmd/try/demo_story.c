@@ -39,8 +39,8 @@ static void story_print_commands(const struct demo *demo) {
     (void)printf("What to try next:\n");
     (void)printf("    %s verify %s/%s --genesis %s/%s --report\n", us, directory, DEMO_REPORT, directory,
                  GENESIS_FILE);
-    (void)printf("    %s verify %s/%s --genesis %s/%s --topic " DEMO_OFFICE "\n", us, directory, DEMO_EARNED,
-                 directory, GENESIS_FILE);
+    (void)printf("    %s verify %s/%s --genesis %s/%s --topic " DEMO_OFFICE " --checker " DEMO_CHECKER "\n", us,
+                 directory, DEMO_EARNED, directory, GENESIS_FILE);
     if (demo->is_whole) {
         (void)printf("    %s verify %s/%s --genesis %s/%s --topic " DEMO_JURY " --spot-check --format csv\n", us,
                      directory, DEMO_DIGITS, directory, GENESIS_FILE);

@@ -12,6 +12,15 @@ static bool reliance_fail(struct reliance *reliance, enum status status, bool is
     return false;
 }
 
+void reliance_trust(struct reliance *reliance, const struct genesis *genesis) {
+    struct trusting *trusting = &reliance->trusting;
+    struct hash chain;
+    trusting->genesis = *genesis;
+    genesis_chain(genesis, &chain);
+    roster_of(genesis, &trusting->given);
+    trust_init(&trusting->trust, &chain, &trusting->given);
+}
+
 bool reliance_accepts(struct reliance *reliance, struct slice file) {
     struct trusting *trusting = &reliance->trusting;
     const struct history history = history_of(file);

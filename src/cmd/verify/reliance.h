@@ -15,7 +15,9 @@ struct reliance {
     uint8_t scratch[CERTIFICATE_BYTES_MAX];
 };
 
-/* Returns false with a refusal. Retired keys stay shut out once a certificate has shown their successors. */
+/* In place of loading `trusting`: trusts this genesis. */
+void reliance_trust(struct reliance *reliance, const struct genesis *genesis);
+/* Returns false with a refusal. A history that forks from that of an earlier certificate is refused. */
 bool reliance_accepts(struct reliance *reliance, struct slice file) MUST_USE;
 /* Prints the refusal of what has this name, and returns the exit status of `credimus verify`. */
 int reliance_refuse(const struct invocation *invocation, const char *name, const struct judge_refusal *refusal);

@@ -77,9 +77,6 @@ static void table_view_print_count(FILE *out, const struct verified_table *table
 /* A record counts only sealed questions, so those without a row take nothing from it. */
 static void table_view_print_track(FILE *out, const struct verify_result *result) {
     const struct verified_table *table = &result->table;
-    (void)fputs(
-        "  Each verdict took the record and the checker of its own time. This is the record at the table's end:\n",
-        out);
     track_shown_print(out, result);
     if (table->pending > 0 || table->lapsed > 0 || table->sealed_later > 0)
         (void)fprintf(out,

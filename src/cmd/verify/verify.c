@@ -47,6 +47,7 @@ enum {
     OPTION_ALLOW_UNPROMISED,
     OPTION_ALLOW_PARTIAL,
     OPTION_ALLOW_BROKEN_BOUND,
+    OPTION_ALLOW_REFUTED,
     OPTION_VALID_ONLY,
     OPTION_THRESHOLD,
     OPTION_MIN_MARGIN,
@@ -85,6 +86,7 @@ static const struct option_spec options[] = {
     {"allow-unpromised", NULL, "accept an asked number, pool or standing question, which has no bound", 0},
     {"allow-partial", NULL, "accept a table that ends before its jury's last case, or lacks their count", 0},
     VERIFY_BROKEN_BOUND_OPTION,
+    VERIFY_REFUTED_OPTION,
     {"valid-only", NULL, "apply no default: accept whatever is valid and meets the other options", 0},
     {"threshold", "FRACTION", "require signatures from at least this share of the members, like 9/10", 0},
     {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
@@ -104,7 +106,7 @@ static const struct option_spec options[] = {
     {"absent", "SUBJECT",
      "require proof that the topic has no verdict on this subject, and no cover (default: " TOPIC_THREATS ")", 0},
     {"spot-check", NULL, "require the table of a jury's spot check, in place of its immediate verdicts", 0},
-    {"checker", "NAME,...", "require a spot check that one of these members has answered", 0},
+    VERIFY_CHECKER_OPTION,
     {"latest", NULL, "require a spot check after which none had ended when its certificate was signed", 0},
     {"ballots", NULL, "require a spot check with the members' ballots, from which its table is computed again", 0},
     {"after", "POSITION", "require a table that goes on from this position, without a gap", 0},
@@ -436,6 +438,15 @@ static int verify_check_case(const struct invocation *invocation, const struct v
     return verify_not_as_asked(invocation, STATUS_WRONG_OUTCOME, "it has no case with exactly that subject");
 }
 
+/* Named checkers must not pass for a demand that nothing has met. */
+static int verify_check_checkers(const struct invocation *invocation, const struct verify_case *file) {
+    if (!option_given(invocation, OPTION_CHECKER) || file->result.claim == CLAIM_CHECK ||
+        file->terms.proofs.wants_kept || record_belief_is_tracked(&file->result.belief))
+        return COMMAND_DONE;
+    return command_misuse(invocation, "--checker needs %s, or a topic of questions",
+                          file->terms.wants_recent ? "--checked-within" : "--spot-check");
+}
+
 static int verify_check_report(const struct invocation *invocation, struct verify_case *file) {
     static uint8_t content[CONTENT_BYTES_MAX];
     const struct logged_report *report = &file->result.report;
@@ -545,7 +556,7 @@ static enum check_finding verify_repeat_check(void *context, const struct group_
 }
 
 static int verify_ask_judge(const struct invocation *invocation, struct verify_case *file) {
-    const struct slice proofs[] = {file->terms.proofs.table, file->terms.proofs.check};
+    const struct slice proofs[] = {file->terms.proofs.table, file->terms.proofs.check, file->terms.proofs.answers};
     struct judge_refusal refusal;
     for (size_t i = 0; i < sizeof proofs / sizeof *proofs; i++) {
         if (proofs[i].bytes == 0) continue;
@@ -553,7 +564,7 @@ static int verify_ask_judge(const struct invocation *invocation, struct verify_c
         const int code = verify_check_history(invocation, file, &history);
         if (code != COMMAND_DONE) return code;
     }
-    file->terms.now_us = command_wall_us();
+    if (file->terms.now_us == 0) file->terms.now_us = command_wall_us();
     file->terms.proofs.repeat = verify_repeat_check;
     if (judge_accepts(&file->result, &file->trusting.genesis, &file->policy, &file->terms, file->proofs_scratch,
                       sizeof file->proofs_scratch, &refusal))
@@ -599,6 +610,7 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     code = table_view_complete(invocation, &file->result, &file->ballots);
     if (code == COMMAND_DONE) code = check_title(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_case(invocation, &file->result, only);
+    if (code == COMMAND_DONE) code = verify_check_checkers(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_report(invocation, file);
     if (code == COMMAND_DONE) code = verify_check_latest_and_ballots(invocation, &file->result);
     if (code == COMMAND_DONE) code = verify_check_spelling(invocation, &file->result);
@@ -691,7 +703,7 @@ static int verify_take_wanted(const struct invocation *invocation, enum verify_w
     for (uint32_t option = OPTION_AUTHOR; option <= OPTION_CONTENT && !is_report; option++)
         if (option_given(invocation, option))
             return command_misuse(invocation, "--%s needs --report", options[option].name);
-    for (uint32_t option = OPTION_CHECKER; option <= OPTION_BALLOTS; option++)
+    for (uint32_t option = OPTION_LATEST; option <= OPTION_BALLOTS; option++)
         if (option_given(invocation, option) && table != WANTED_CHECK)
             return command_misuse(invocation, "--%s needs --spot-check", options[option].name);
     *ret_wanted = WANTED_ANY;
@@ -768,7 +780,8 @@ static int verify_take_terms(const struct invocation *invocation, struct judge_t
     } waivers[] = {{OPTION_VALID_ONLY, JUDGE_VALID_ONLY},
                    {OPTION_ALLOW_UNPROMISED, JUDGE_ALLOW_UNPROMISED},
                    {OPTION_ALLOW_PARTIAL, JUDGE_ALLOW_PARTIAL},
-                   {OPTION_ALLOW_BROKEN_BOUND, JUDGE_ALLOW_BROKEN_BOUND}};
+                   {OPTION_ALLOW_BROKEN_BOUND, JUDGE_ALLOW_BROKEN_BOUND},
+                   {OPTION_ALLOW_REFUTED, JUDGE_ALLOW_REFUTED}};
     for (size_t i = 0; i < sizeof waivers / sizeof *waivers; i++)
         if (option_given(invocation, waivers[i].option)) terms->waivers |= waivers[i].waiver;
     terms->checkers = option_text(invocation, OPTION_CHECKER, terms->checkers);

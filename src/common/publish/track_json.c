@@ -40,7 +40,7 @@ static void track_json_put_members(struct text *text, const struct track_view *v
         text_put_text(text, shown++ > 0 ? ", {\"name\": " : "{\"name\": ");
         text_put_string(text, view->members[m]);
         text_put_text(text, ", \"reputation\": ");
-        track_json_put_ratio(text, view->track->reputations[m], TRACK_REPUTATION_ONE);
+        text_put_double(text, (double)view->track->reputations[m] / TRACK_REPUTATION_ONE);
         text_put_text(text, "}");
     }
 }
@@ -98,5 +98,20 @@ void track_json_put(struct text *text, const struct track_view *view) {
     track_json_put_members(text, view);
     text_put_text(text, "], \"history\": [");
     track_json_put_history(text, view);
+    text_put_text(text, "]");
+}
+
+void track_json_put_asset(struct text *text, const struct asset_counts *all, const struct slice *hypotheses,
+                          uint32_t count, uint32_t one_in) {
+    for (uint32_t h = 0; h < count; h++) {
+        const struct asset_counts *of = &all[h];
+        text_put_text(text, h > 0 ? ", {\"name\": " : ", \"hypotheses\": [{\"name\": ");
+        text_put_string(text, hypotheses[h]);
+        text_format(text,
+                    ", \"said\": %" PRIu64 ", \"right\": %" PRIu64 ", \"mistaken\": %" PRIu64
+                    ", \"answered\": %" PRIu64 ", \"wrong\": %" PRIu64 ", \"far_over_bound\": %s}",
+                    of->said, of->right, of->mistaken, of->answered, of->wrong,
+                    asset_is_far_over(of, one_in) ? "true" : "false");
+    }
     text_put_text(text, "]");
 }

@@ -168,6 +168,8 @@ static void health_tracks_silent(struct text *detail, const struct health_track 
     for (uint32_t m = 0; m < roster->members; m++)
         if (roster_has(roster, m) && health_tracks_is_silent(of, m)) (void)member_set_add(&silent, m);
     if (member_set_count(&silent) == 0) return;
+    const uint64_t run = lost > 0 && stalled == 0 ? machine_docket(of->machine, of->topic->name)->attendance.run : 0;
+    if (run > 0) text_format(detail, "the last %" PRIu64 " questions have had their quorum, but before them ", run);
     text_put_text(detail, "no reports in time from ");
     render_put_names(detail, roster, &silent);
     if (stalled > 0) text_format(detail, "; questions that still lack a quorum after a window: %" PRIu64, stalled);
@@ -327,11 +329,12 @@ static void health_tracks_put_questions(struct text *text, const char *name, con
 }
 
 static void health_tracks_put_counts(struct text *text, const char *name, const struct health_track *of) {
-    static const char *const states[] = {"answered", "right", "wrong", "overdue", "forfeited", "credit"};
+    static const char *const states[] = {"answered", "right", "wrong", "overdue", "forfeited", "credit", "mistaken"};
     for (uint32_t h = 0; h < of->track->record.hypotheses_count; h++) {
         const struct track_counts *all = &of->track->record.of[h];
         const double counts[] = {(double)all->answered, (double)all->right,     (double)all->wrong,
-                                 (double)all->overdue,  (double)all->forfeited, (double)all->credit};
+                                 (double)all->overdue,  (double)all->forfeited, (double)all->credit,
+                                 (double)all->mistaken};
         for (size_t i = 0; i < sizeof states / sizeof *states; i++)
             health_tracks_put_line(text, name, of, "hypothesis", of->topic->terms.hypotheses[h], states[i],
                                    counts[i]);
@@ -356,7 +359,7 @@ void health_tracks_put_metrics(struct text *text, const struct machine *machine,
          "A topic's questions. The sealed include the decided. The due await an answer, and the waiting are those of them with a verdict.",
          health_tracks_put_questions, false},
         {"track_record",
-         "Answered questions with this truth, and those with a right or wrong verdict; overdue and forfeited verdicts for it; its credit.",
+         "Answered questions with this truth, and those with a right or wrong verdict; overdue, forfeited and mistaken verdicts for it; its credit.",
          health_tracks_put_counts, true},
         {"track_reputation", "The member's weight in a topic of questions, from 0 to 1.",
          health_tracks_put_reputations, false},

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "client/connection.h"
+#include "diagnosis/health_assets.h"
 #include "diagnosis/health_checks.h"
 #include "diagnosis/health_dissent.h"
 #include "diagnosis/health_group.h"
@@ -28,6 +29,7 @@ static json_t *health_list_make(struct http *http, const struct situation *situa
     health_dissent_add(http_machine(http), http->self, troubles);
     absences_add_trouble(&http->absences, http_machine(http), http->self, http_now(http).wall_us, troubles);
     health_tracks_add(http_machine(http), http->self, troubles);
+    health_assets_add(http_index(http), troubles);
     health_checks_add(http_machine(http), &http->desk.notes, http_now(http).wall_us, troubles);
     MUST(json_array_extend(troubles, of_hosts));
     if (has_record) sources_judge(http, troubles);

@@ -6,7 +6,7 @@ foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'adopted.j
   'reports.js', 'scales.js', 'series.js', 'session.js', 'tell.js', 'terms.js', 'topic.js', 'topics.js', 'covers.js', 'trie.js', 'trust.js',
   'verify.js', 'why.js', 'entries.js', 'growth.js', 'pulse.js', 'sources.js', 'unblock.js', 'bans.js', 'hosts.js', 'pager.js', 'promise.js',
   'certified.js', 'ballots.js', 'case.js', 'decided.js', 'docket.js', 'jurors.js', 'jury.js', 'rows.js', 'tracked.js', 'earned.js',
-  'boxes.js', 'checked.js', 'findings.js', 'measured.js', 'logged.js', 'proven.js', 'curves.js', 'record.js', 'defaults.js']
+  'boxes.js', 'checked.js', 'findings.js', 'measured.js', 'logged.js', 'proven.js', 'curves.js', 'record.js', 'answering.js', 'assets.js', 'defaults.js']
   page_sources += files('../../../web' / name)
 endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',
@@ -22,7 +22,7 @@ http_lib = static_library('http', page_files,
   'lists/followers.c', 'lists/host_records.c', 'lists/hosts.c', 'lists/list_file.c', 'lists/lookup.c', 'lists/objections.c',
   'lists/own_lists.c', 'lists/own_reports.c', 'lists/sources.c', 'lists/stances.c', 'lists/taxii.c', 'lists/taxii_head.c',
   'lists/unblocks.c', 'lists/witnesses.c',
-  'questions/answer_lists.c', 'questions/due.c', 'questions/records.c', 'questions/truths.c', 'questions/history.c', 'questions/joining.c', 'questions/late_asks.c', 'questions/report_proofs.c',
+  'questions/answer_lists.c', 'questions/asset_reads.c', 'questions/due.c', 'questions/records.c', 'questions/truths.c', 'questions/history.c', 'questions/joining.c', 'questions/late_asks.c', 'questions/report_proofs.c',
   'server/access.c', 'server/answer.c', 'server/api_tls.c', 'server/arguments.c', 'server/audit.c', 'server/caller.c', 'server/guard.c',
   'server/handshake.c', 'server/head.c', 'server/https.c', 'server/origin.c', 'server/portions.c', 'server/problems.c', 'server/ready.c',
   'server/resource.c', 'server/router.c', 'server/server.c', 'server/shares.c', 'server/situation.c', 'server/waiting.c',

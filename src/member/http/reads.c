@@ -4,6 +4,7 @@
 
 #include "api/render.h"
 #include "base/num.h"
+#include "diagnosis/health_assets.h"
 #include "http/clock.h"
 #include "http/health_list.h"
 #include "http/metrics.h"
@@ -80,6 +81,7 @@ void reads_handle_metrics(struct request *request) {
     metrics_put_topics(&text, http_replica(http), stances_objectors(http));
     stances_put_metrics(&text, http);
     rounds_put_metrics(&text, http, access_clearance(request));
+    health_assets_put_metrics(&text, http_index(http), access_clearance(request));
     metrics_put_consumers(&text, http_shares(http), http_deltas(http));
     followers_put_metrics(&text, http);
     sources_put_metrics(&text, http);

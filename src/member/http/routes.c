@@ -3,6 +3,7 @@
 #include "http/contents.h"
 #include "http/health_list.h"
 #include "http/lists/allowed.h"
+#include "http/questions/asset_reads.h"
 #include "http/server/arguments.h"
 #include "http/server/resource.h"
 
@@ -119,9 +120,11 @@ const struct route routes[] = {
                       {"subjects", &answer_lists_subjects, "true"}}},
     {"GET", "/v1/topics/{topic}/answers/table", ROLE_READ, .scope = SCOPE_TOPIC, .handle = answer_lists_handle_table, .keys = {key_topic},
         .is_volatile = true, .arguments = {{"after", &answer_lists_after, NULL}, {"limit", &dockets_limit, "1000000"}, {"wait", &verdicts_wait, "false"},
-                                           {"subjects", &answer_lists_subjects, "true"}, ROUTE_FIRST_EPOCH}},
+                                           {"subjects", &answer_lists_subjects, "true"}, {"since", &answer_lists_since, NULL}, ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/topics/{topic}/due", ROLE_READ, .scope = SCOPE_TOPIC, .handle = due_handle, .keys = {key_topic}, .is_volatile = true,
         .arguments = {ROUTE_PAGED("1000")}},
+    {"GET", "/v1/topics/{topic}/assets", ROLE_READ, .scope = SCOPE_TOPIC, .handle = asset_reads_handle, .keys = {key_topic}, .is_volatile = true,
+        .arguments = {{"after", &rounds_after, NULL}, {"limit", &argument_limit, "1000"}}},
     {"GET", "/v1/topics/{topic}/record", ROLE_READ, .scope = SCOPE_TOPIC, .handle = records_handle, .keys = {key_topic}, .is_volatile = true},
 
     /* A jury's spot checks. */

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/rules.h"
+#include "index/assets.h"
 #include "index/timeline.h"
 
 enum { INDEX_MESSAGE_BYTES = 256 };
@@ -317,6 +318,7 @@ bool index_step(struct index *index) {
     is_more |= index_has_room(index) && sidecar_merge(&index->store.file);
     is_more |= follow_read_past(index);
     is_more |= mentions_read_old(index);
+    is_more |= assets_step(index);
     is_more |= recall_step(index);
     is_more |= publisher_step(index);
     follow_commit(index);

@@ -14,6 +14,19 @@ enum status jury_find_check(const struct index_source *log, const struct jury_ch
     return STATUS_OK;
 }
 
+enum status jury_find_answers(const struct index_source *log, const struct jury_chain *records, uint64_t number,
+                              struct answer_record *ret_record) {
+    const struct jury_link *link = &ret_record->link;
+    struct slice bytes;
+    if (number == 0 || number > records->count) return STATUS_NOT_FOUND;
+    for (uint64_t leaf = jury_chain_leaf(records, records->count);;
+         leaf = docket_skip(link->number) >= number ? link->skip_leaf : link->previous_leaf) {
+        TRY(log->leaf(log->context, leaf, &bytes));
+        TRY(answer_record_read(bytes, ret_record));
+        if (link->number <= number) return STATUS_OK;
+    }
+}
+
 /* It tries each skip, and takes the single step if that went too far. A box that the log lacks counts as early enough. */
 enum status jury_find_box(const struct index_source *log, const struct jury_chain *boxes, uint64_t number,
                           uint64_t end, uint64_t *ret_leaf) {

@@ -5,12 +5,16 @@
 
 #include "index/index.h"
 #include "machine/juries/check_reads.h"
+#include "wire/questions/answer_list.h"
 
 /* Both fail with STATUS_NOT_FOUND if there is none or the log no longer has it, and with the ledger's errors. */
 
 /* `ret_check` is undefined on failure. */
 enum status jury_find_check(const struct index_source *log, const struct jury_chain *checks, uint64_t number,
                             uint64_t *ret_leaf, struct group_check *ret_check) MUST_USE;
+/* The record of answers with this number. Its rows are borrowed from the log. */
+enum status jury_find_answers(const struct index_source *log, const struct jury_chain *records, uint64_t number,
+                              struct answer_record *ret_record) MUST_USE;
 /* The last box below the leaf `end` that may have a case up to this number. */
 enum status jury_find_box(const struct index_source *log, const struct jury_chain *boxes, uint64_t number,
                           uint64_t end, uint64_t *ret_leaf) MUST_USE;

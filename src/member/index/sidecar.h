@@ -10,7 +10,7 @@
 #include "index/page_sums.h"
 #include "index/runs.h"
 
-enum { SIDECAR_STATEMENTS_MAX = 40 };
+enum { SIDECAR_STATEMENTS_MAX = 56 };
 
 struct sidecar_layout {
     const char *file;

@@ -23,28 +23,36 @@ enum { STORE_POSITION_BYTES = 1024 };
     STORE_ARMS_OF(0, 1, 2, beyond)                                                                                   \
     " UNION ALL " STORE_ARMS_OF(3, 4, 5, beyond) " UNION ALL " STORE_ARMS_OF(6, 7, 8, beyond)
 
+#define STORE_ASSET(rest) ("SELECT key, start_us, outcome, counts FROM asset " rest)
+/* The keys of the topic ?2, which begin with it and a slash. */
+#define STORE_OF_TOPIC "since = ?1 AND key >= CAST(?2 || '/' AS BLOB) AND key < CAST(?2 || '0' AS BLOB)"
+
 static const struct sidecar_layout store_layout = {
     .file = STORE_FILE,
     .has_page_sums = true,
     .has_runs = true,
-    .setup = "PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
-             "CREATE TABLE IF NOT EXISTS position (only INTEGER PRIMARY KEY, bytes);"
-             "CREATE TABLE IF NOT EXISTS shelf (shelf INTEGER PRIMARY KEY, bytes);"
-             "CREATE TABLE IF NOT EXISTS shelved (class, shelf, PRIMARY KEY (class, shelf)) WITHOUT ROWID;"
-             "CREATE TABLE IF NOT EXISTS name (hash, number, PRIMARY KEY (hash, number)) WITHOUT ROWID;"
-             "CREATE TABLE IF NOT EXISTS family (leaf INTEGER PRIMARY KEY, height, name UNIQUE);"
-             "CREATE TABLE IF NOT EXISTS rank (facet, key, number, outcome, PRIMARY KEY (facet, key, number))"
-             " WITHOUT ROWID;"
-             "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
-             "CREATE TABLE IF NOT EXISTS ended (number INTEGER PRIMARY KEY, leaf, is_own, ended_us, height,"
-             " id UNIQUE, record, series, round_us);"
-             "CREATE TABLE IF NOT EXISTS sealed (node INTEGER PRIMARY KEY, has_children, entries);"
-             "CREATE TABLE IF NOT EXISTS mark (leaf INTEGER PRIMARY KEY, height, shelf);"
-             "CREATE TABLE IF NOT EXISTS move (topic, kind, time_us, height, earlier, count, names,"
-             " UNIQUE (topic, kind, time_us, height));"
-             "CREATE TABLE IF NOT EXISTS met (slot INTEGER PRIMARY KEY, mark);"
-             "CREATE INDEX IF NOT EXISTS ended_round ON ended (series, round_us) WHERE series IS NOT NULL;"
-             "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
+    .setup =
+        "PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
+        "CREATE TABLE IF NOT EXISTS position (only INTEGER PRIMARY KEY, bytes);"
+        "CREATE TABLE IF NOT EXISTS shelf (shelf INTEGER PRIMARY KEY, bytes);"
+        "CREATE TABLE IF NOT EXISTS shelved (class, shelf, PRIMARY KEY (class, shelf)) WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS name (hash, number, PRIMARY KEY (hash, number)) WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS family (leaf INTEGER PRIMARY KEY, height, name UNIQUE);"
+        "CREATE TABLE IF NOT EXISTS rank (facet, key, number, outcome, PRIMARY KEY (facet, key, number))"
+        " WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS ended (number INTEGER PRIMARY KEY, leaf, is_own, ended_us, height,"
+        " id UNIQUE, record, series, round_us);"
+        "CREATE TABLE IF NOT EXISTS sealed (node INTEGER PRIMARY KEY, has_children, entries);"
+        "CREATE TABLE IF NOT EXISTS mark (leaf INTEGER PRIMARY KEY, height, shelf);"
+        "CREATE TABLE IF NOT EXISTS move (topic, kind, time_us, height, earlier, count, names,"
+        " UNIQUE (topic, kind, time_us, height));"
+        "CREATE TABLE IF NOT EXISTS met (slot INTEGER PRIMARY KEY, mark);"
+        "CREATE TABLE IF NOT EXISTS asset (since, key, start_us, outcome, counts, is_far_over, PRIMARY KEY (since, key)) WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS assets_read (since, topic, record, cases, answer_records, count, has_gaps, PRIMARY KEY (since, topic)) WITHOUT ROWID;"
+        "CREATE INDEX IF NOT EXISTS asset_far_over ON asset (since, key) WHERE is_far_over;"
+        "CREATE INDEX IF NOT EXISTS ended_round ON ended (series, round_us) WHERE series IS NOT NULL;"
+        "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
     .statements =
         {
             [STORE_POSITION_GET] = "SELECT bytes FROM position",
@@ -91,6 +99,19 @@ static const struct sidecar_layout store_layout = {
             [STORE_MOVE_DROP] = ("DELETE FROM move WHERE rowid = (SELECT min(rowid) FROM move)"
                                  " AND (time_us < ? OR height < ?) RETURNING time_us"),
             [STORE_MET_PUT] = "INSERT INTO met VALUES (?1, ?2) ON CONFLICT DO UPDATE SET mark = ?2 WHERE mark != ?2",
+            [STORE_ASSET_GET] = STORE_ASSET("WHERE since = ? AND key = ?"),
+            [STORE_ASSET_NEXT] = STORE_ASSET("WHERE since = ? AND key > ? ORDER BY key LIMIT 1"),
+            [STORE_ASSET_NEXT_OVER] = STORE_ASSET(
+                "INDEXED BY asset_far_over WHERE since = ? AND key > ? AND is_far_over ORDER BY key LIMIT 1"),
+            [STORE_ASSET_PUT] = "REPLACE INTO asset VALUES (?1, ?5, ?2, ?3, ?6, ?4)",
+            [STORE_ASSETS_CLEAR] =
+                ("UPDATE asset SET outcome = -1, counts = NULL, is_far_over = 0 WHERE " STORE_OF_TOPIC),
+            [STORE_ASSETS_DROP] = ("DELETE FROM asset WHERE " STORE_OF_TOPIC),
+            [STORE_ASSETS_READ_ALL] = "SELECT since, topic FROM assets_read",
+            [STORE_ASSETS_READ_GET] =
+                "SELECT record, cases, answer_records, count, has_gaps FROM assets_read WHERE since = ? AND topic = ?",
+            [STORE_ASSETS_READ_PUT] = "REPLACE INTO assets_read VALUES (?1, ?7, ?2, ?3, ?4, ?5, ?6)",
+            [STORE_ASSETS_READ_DROP] = "DELETE FROM assets_read WHERE since = ? AND topic = ?",
         },
 };
 

@@ -169,6 +169,8 @@ static void track_html_put_hypothesis(const struct track_html *html, uint32_t h)
     struct html_part parts[TRACK_HTML_PARTS] = {0};
     char text[TRACK_WORDS_BYTES_MAX];
     struct writer writer = writer_of(text, sizeof text);
+    track_words_said(&writer, &html->words, h);
+    writer_put_u8(&writer, ' ');
     track_words_truth(&writer, &html->words, h);
     prose_put(html->prose, "<h2>Questions that were <bdi>%.*s</bdi></h2><p>%.*s</p>\n", PROSE_SLICE(name),
               PROSE_SLICE(writer_slice(&writer)));

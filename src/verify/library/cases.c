@@ -2,11 +2,10 @@
 
 #include "base/check.h"
 #include "library/track_counts.h"
+#include "verifier/judge.h"
 
 _Static_assert(CREDIMUS_POSITION_SIZE == DOCKET_POSITION_BYTES, "any position fits");
-_Static_assert(CREDIMUS_TRACK_HYPOTHESES_MAX == TRACK_HYPOTHESES_MAX &&
-                   CREDIMUS_TRACK_TEXT_SIZE > TRACK_WORDS_BYTES_MAX,
-               "any record fits");
+_Static_assert(CREDIMUS_TRACK_HYPOTHESES_MAX == TRACK_HYPOTHESES_MAX, "any record fits");
 _Static_assert(CREDIMUS_NO_QUORUM == REASON_NO_QUORUM && CREDIMUS_WEAK_EVIDENCE == REASON_WEAK_EVIDENCE &&
                    CREDIMUS_OVER_BOUND == REASON_OVER_BOUND && CREDIMUS_TOO_MANY_WAITING == REASON_TOO_MANY_WAITING &&
                    CREDIMUS_LOW_CREDIT == REASON_LOW_CREDIT && CREDIMUS_UNSEEN_RIVAL == REASON_UNSEEN_RIVAL,
@@ -68,8 +67,8 @@ void library_fill_track(struct credimus_track *track, const struct verify_result
     for (uint32_t h = 0; h < record->hypotheses_count; h++) track->of[h] = library_track_counts(&record->of[h]);
     const struct slice lone = track_lone_checker(terms);
     if (lone.bytes > 0) memcpy(track->checker, lone.data, lone.bytes);
-    struct writer text = writer_of(track->text, TRACK_WORDS_BYTES_MAX);
-    const struct track_words words = verify_track_words(belief, &result->track);
+    struct writer text = writer_of(track->text, sizeof track->text - 1);
+    const struct track_words words = judge_words(result);
     track_words_put(&text, &words, "");
 }
 

@@ -5,27 +5,10 @@
 #include "base/rules.h"
 #include "codec/rfc3339.h"
 #include "verifier/bound.h"
+#include "verifier/judge_hearing.h"
 
-struct judge_hearing {
-    const struct verify_result *result;
-    const struct genesis *genesis;
-    const struct verify_policy *policy;
-    const struct judge_terms *terms;
-    uint8_t *scratch;
-    size_t scratch_bytes;
-    struct judge_refusal *refusal;
-};
-
-/* Each # in the form stands for the next number, and each $ for the next text. */
-struct judge_clause {
-    const char *form;
-    uint64_t numbers[5];
-    const char *texts[2];
-};
-
-/* Always false, so that a rule can return it. */
-static bool judge_refuse(const struct judge_hearing *hearing, const char *code, const char *waiver,
-                         struct judge_clause clause) {
+bool judge_refuse(const struct judge_hearing *hearing, const char *code, const char *waiver,
+                  struct judge_clause clause) {
     *hearing->refusal = (struct judge_refusal){.code = code, .waiver = waiver};
     struct writer writer = writer_of((uint8_t *)hearing->refusal->text, JUDGE_TEXT_BYTES - 1);
     const uint64_t *number = clause.numbers;
@@ -35,19 +18,12 @@ static bool judge_refuse(const struct judge_hearing *hearing, const char *code, 
             writer_put_decimal(&writer, *number++);
         else if (*at == '$')
             writer_put_text(&writer, *text++);
+        else if (*at == '@')
+            writer_put(&writer, clause.name.data, clause.name.bytes);
         else
             writer_put(&writer, at, 1);
     }
     return false;
-}
-
-#define JUDGE_REFUSE(hearing, code, waiver, ...)                                                                     \
-    judge_refuse(hearing, code, waiver, (struct judge_clause){.form = __VA_ARGS__})
-/* For what the reader has demanded, which has no waiver. */
-#define JUDGE_UNMET(hearing, ...) JUDGE_REFUSE(hearing, status_name(STATUS_WRONG_OUTCOME), NULL, __VA_ARGS__)
-
-static bool judge_waives(const struct judge_hearing *hearing, uint32_t waiver) {
-    return (hearing->terms->waivers & (waiver | JUDGE_VALID_ONLY)) != 0;
 }
 
 /* Verdicts. */
@@ -105,11 +81,7 @@ static bool judge_can_change(const struct verify_result *result) {
     return record_belief_is_open(belief) || (belief->topic.bytes > 0 && !record_belief_is_round(belief));
 }
 
-static bool judge_is_ahead(const struct judge_hearing *hearing, uint64_t time_us) {
-    return time_us > hearing->terms->now_us && time_us - hearing->terms->now_us > JUDGE_AHEAD_US;
-}
-
-static bool judge_refuse_future(const struct judge_hearing *hearing, uint64_t time_us, const char *waiver) {
+bool judge_refuse_future(const struct judge_hearing *hearing, uint64_t time_us, const char *waiver) {
     char date[RFC3339_BYTES], now[RFC3339_BYTES];
     return JUDGE_REFUSE(hearing, status_name(STATUS_CLOCK_AHEAD), waiver,
                         "from the future, so its age is unknown: it dates from $, and this machine's clock shows $",
@@ -176,19 +148,25 @@ static bool judge_table_end(const struct judge_hearing *hearing) {
 static bool judge_table_is_present(const struct judge_hearing *hearing) {
     const struct verify_result *result = hearing->result;
     char date[RFC3339_BYTES];
-    if (result->claim != CLAIM_TABLE || !hearing->terms->wants_present || result->roster.rules < RULES_DOCKETS)
+    const bool is_list = result->claim == CLAIM_ANSWERS;
+    const struct verified_table *table = &result->table;
+    const uint64_t rows = is_list ? result->answers.until.number - result->answers.after.number
+                                  : table->until.number - table->after.number,
+                   later = is_list ? result->track.present.answers.number - result->answers.until.number
+                                   : table->sealed_later;
+    if ((result->claim != CLAIM_TABLE && !is_list) || !hearing->terms->wants_present ||
+        result->roster.rules < RULES_DOCKETS)
         return true;
-    if (!result->table.is_counted)
+    if (!is_list && !table->is_counted)
         return JUDGE_REFUSE(hearing, JUDGE_NOT_PRESENT, NULL,
                             "the member's table lacks the signed count of the topic's cases");
-    if (result->table.sealed_later > 0 && result->table.until.number == result->table.after.number)
+    if (later > 0 && rows == 0)
         return JUDGE_REFUSE(hearing, JUDGE_NOT_PRESENT, NULL,
-                            "the member keeps back rows that the group has counted: #",
-                            .numbers = {result->table.sealed_later});
+                            "the member keeps back rows that the group has counted: #", .numbers = {later});
     if (judge_is_ahead(hearing, result->state.time_us))
         return judge_refuse_future(hearing, result->state.time_us, NULL);
     return result->state.time_us + JUDGE_PROOF_AGE_US >= hearing->terms->now_us ||
-           JUDGE_REFUSE(hearing, JUDGE_NOT_PRESENT, NULL, "the member's count of the topic's cases dates from $",
+           JUDGE_REFUSE(hearing, JUDGE_NOT_PRESENT, NULL, "the member's count of the topic's rows dates from $",
                         .texts = {rfc3339_put(result->state.time_us, RFC3339_SECONDS, date)});
 }
 
@@ -204,16 +182,20 @@ static bool judge_table_gaps(const struct judge_hearing *hearing) {
 
 /* Spot checks. */
 
-static bool judge_checker(const struct judge_hearing *hearing, const struct group_check *check) {
-    const char *checker = check->members[check->checker].name;
-    if (hearing->terms->checkers == NULL) return true;
-    for (const char *name = hearing->terms->checkers;; name++) {
+bool judge_names(const struct judge_hearing *hearing, struct slice checker) {
+    for (const char *name = hearing->terms->checkers; name != NULL; name++) {
         size_t bytes = 0;
         while (name[bytes] != ',' && name[bytes] != '\0') bytes++;
-        if (slice_equal(slice_of(name, bytes), slice_of_text(checker))) return true;
+        if (slice_equal(slice_of(name, bytes), checker)) return true;
         name += bytes;
         if (*name == '\0') break;
     }
+    return false;
+}
+
+static bool judge_checker(const struct judge_hearing *hearing, const struct group_check *check) {
+    const char *checker = check->members[check->checker].name;
+    if (hearing->terms->checkers == NULL || judge_names(hearing, slice_of_text(checker))) return true;
     return JUDGE_UNMET(hearing, "spot check # is the word of $, whom you have not named as a checker",
                        .numbers = {check->link.number}, .texts = {checker});
 }
@@ -238,8 +220,8 @@ static bool judge_checked_table(const struct judge_hearing *hearing) {
 static bool judge_not_broken(const struct judge_hearing *hearing, const struct check_history *checks) {
     if (judge_waives(hearing, JUDGE_ALLOW_BROKEN_BOUND) || checks->broken == 0 || checks->broken < checks->last_final)
         return true;
-    return JUDGE_REFUSE(hearing, "BOUND_BROKEN", "allow-broken-bound", "spot check # calls the jury's bound broken",
-                        .numbers = {checks->broken});
+    return JUDGE_REFUSE(hearing, JUDGE_BOUND_BROKEN, "allow-broken-bound",
+                        "spot check # calls the jury's bound broken", .numbers = {checks->broken});
 }
 
 static bool judge_refuse_unproven(const struct judge_hearing *hearing, const char *clause) {
@@ -263,9 +245,10 @@ static bool judge_own_checks(const struct judge_hearing *hearing) {
 
 /* A gate's proofs. */
 
-/* It is judged by the same trust as the verdict. */
-static bool judge_verify_proof(const struct judge_hearing *hearing, struct slice file, enum verify_wanted wanted,
-                               struct verify_result *ret_proof) {
+#define JUDGE_CHECKS "the jury's spot checks"
+
+bool judge_verify_proof(const struct judge_hearing *hearing, struct slice file, enum verify_wanted wanted,
+                        const char *what, struct verify_result *ret_proof) {
     const struct verify_policy policy = {.pinned = hearing->policy->pinned,
                                          .has_threshold = hearing->policy->has_threshold,
                                          .threshold = hearing->policy->threshold,
@@ -275,8 +258,8 @@ static bool judge_verify_proof(const struct judge_hearing *hearing, struct slice
     const enum status status = verify_certificate(file, hearing->genesis, &policy, hearing->scratch,
                                                   hearing->scratch_bytes, ret_proof, &step);
     if (status == STATUS_OK) return true;
-    (void)JUDGE_REFUSE(hearing, status_name(status), NULL, "the proof of the jury's spot checks: $",
-                       .texts = {verify_step_fault(step)});
+    (void)JUDGE_REFUSE(hearing, status_name(status), NULL, "the proof of $: $",
+                       .texts = {what, verify_step_fault(step)});
     hearing->refusal->is_invalid = true;
     return false;
 }
@@ -360,13 +343,13 @@ static bool judge_proven_checks(const struct judge_hearing *hearing) {
     if (!judge_needs_proofs(hearing)) return true;
     if (proofs->table.bytes == 0)
         return judge_refuse_unproven(hearing, "the member proves no spot checks of this jury");
-    if (!judge_verify_proof(hearing, proofs->table, WANTED_TABLE, &proof)) return false;
+    if (!judge_verify_proof(hearing, proofs->table, WANTED_TABLE, JUDGE_CHECKS, &proof)) return false;
     const struct verified_jury jury = proof.table.jury;
     const char *flaw = judge_proof_flaw(hearing, &proof);
     if (flaw != NULL) return judge_refuse_unproven(hearing, flaw);
     if (!proofs->wants_kept) return judge_not_broken(hearing, &jury.checks);
     return judge_kept_history(hearing, &jury.checks) &&
-           judge_verify_proof(hearing, proofs->check, WANTED_CHECK, &proof) &&
+           judge_verify_proof(hearing, proofs->check, WANTED_CHECK, JUDGE_CHECKS, &proof) &&
            judge_kept_check(hearing, &jury, &proof.check);
 }
 
@@ -374,8 +357,9 @@ bool judge_accepts(const struct verify_result *result, const struct genesis *gen
                    const struct verify_policy *policy, const struct judge_terms *terms, uint8_t *scratch,
                    size_t scratch_bytes, struct judge_refusal *ret_refusal) {
     static bool (*const rules[])(const struct judge_hearing *hearing) = {
-        judge_verdict,          judge_promise,    judge_named_age,     judge_default_age, judge_table_end,
-        judge_table_is_present, judge_table_gaps, judge_checked_table, judge_own_checks,  judge_proven_checks,
+        judge_verdict,          judge_promise,    judge_named_age,     judge_default_age,     judge_table_end,
+        judge_table_is_present, judge_table_gaps, judge_checked_table, judge_own_checks,      judge_proven_checks,
+        judge_trusted_checkers, judge_recent,     judge_rows,          judge_present_verdict,
     };
     struct judge_hearing hearing = {
         result, genesis, policy, terms, .scratch_bytes = scratch_bytes, .refusal = ret_refusal};

@@ -31,7 +31,9 @@ typedef enum check_finding judge_repeater(void *context, const struct group_chec
 /* A single case's certificate says nothing about its jury's spot checks, so a gate fetches these beside it. */
 struct judge_proofs {
     struct slice table; /* any fresh table of the jury; NULL data: the reader is no gate */
-    bool wants_kept;    /* the last check must have found the bound kept, on the cases from `since_s` on */
+    /* In a topic of questions, in place of that: its list of answers from the verdict's seal on. Likewise. */
+    struct slice answers;
+    bool wants_kept; /* the last check must have found the bound kept, on the cases from `since_s` on */
     uint64_t since_s;
     struct slice check; /* for that, its certificate, with the ballots if it has older cases too; may be empty */
     judge_repeater *repeat;
@@ -45,11 +47,21 @@ struct judge_terms {
     uint64_t max_missing;
     bool
         wants_present; /* a table is a page of a stream: it has a fresh count, and a row if that has more; else JUDGE_NOT_PRESENT */
-    const char *checkers; /* names with commas between them, of whom one must have answered a spot check; NULL: any */
+    bool
+        judges_rows; /* the reader asks judge_accepts_row for each of a table's, so that one verdict does not refuse them all */
+    bool
+        wants_recent; /* the reader is a gate: a question or a round must have been sealed within an hour or a period */
+    bool wants_newest; /* a question's period must be the newest that has ended */
+    /* Names with commas between them, or NULL. They must include all whom a track record has trusted alone. Unless it is NULL, one of
+     * them must have answered a spot check. */
+    const char *checkers;
     struct judge_proofs proofs;
 };
 
-#define JUDGE_NOT_PRESENT "NOT_PRESENT"
+/* The codes that callers tell apart. */
+#define JUDGE_NOT_PRESENT  "NOT_PRESENT"
+#define JUDGE_BOUND_BROKEN "BOUND_BROKEN"
+#define JUDGE_RECORD_ENDED "RECORD_ENDED"
 
 enum { JUDGE_TEXT_BYTES = 256 };
 
@@ -65,5 +77,11 @@ struct judge_refusal {
 bool judge_accepts(const struct verify_result *result, const struct genesis *genesis,
                    const struct verify_policy *policy, const struct judge_terms *terms, uint8_t *scratch,
                    size_t scratch_bytes, struct judge_refusal *ret_refusal) MUST_USE;
+/* The record to show with a sealed question or a table: the present one, unless that has ended. It borrows from the result. */
+struct track_words judge_words(const struct verify_result *result);
+/* Whether a row of a table that has passed stands beside its topic's present record. */
+bool judge_accepts_row(const struct verify_result *table, const struct verify_policy *policy,
+                       const struct judge_terms *terms, const struct docket_row *row,
+                       struct judge_refusal *ret_refusal) MUST_USE;
 
 #endif

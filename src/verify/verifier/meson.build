@@ -1,4 +1,4 @@
-verifier_lib = static_library('verifier', 'accuracy.c', 'answers.c', 'bound.c', 'checked_table.c', 'entries.c', 'finding.c', 'judge.c', 'late_ballots.c', 'logged.c',
+verifier_lib = static_library('verifier', 'accuracy.c', 'answers.c', 'bound.c', 'checked_table.c', 'entries.c', 'finding.c', 'judge.c', 'judge_tracks.c', 'late_ballots.c', 'logged.c',
   'probability.c', 'receipt.c', 'snapshot.c', 'support.c', 'table.c', 'tracked.c', 'verify.c',
   include_directories: wing_includes,
   dependencies: [wire_dep])

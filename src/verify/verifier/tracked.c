@@ -54,6 +54,13 @@ struct measured_accuracy verify_track_accuracy(const struct verified_track *trac
 }
 
 struct track_words verify_track_words(const struct record_belief *question, const struct verified_track *track) {
-    return (struct track_words){&track->record, question->hypotheses, question->terms.one_in,
-                                track_lone_checker(&track->terms), track->terms.check_one_in};
+    return (struct track_words){&track->record,
+                                question->hypotheses,
+                                question->terms.one_in,
+                                track_lone_checker(&track->terms),
+                                track->terms.check_one_in,
+                                track->terms.period.length_s,
+                                question->status == QUESTION_DECIDED,
+                                question->top,
+                                question->verdict_time_us};
 }

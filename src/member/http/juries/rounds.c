@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "http/metrics.h"
+#include "http/questions/asset_reads.h"
 #include "http/server/resource.h"
 #include "index/series.h"
 #include "machine/juries/round_reads.h"
@@ -47,7 +48,8 @@ const struct argument_kind rounds_after = {rounds_take_after, "the subject that 
 static bool rounds_take_subject(struct request *request, struct subject *ret_subject) {
     if (request->subject != NULL) subject_of(slice_of_text(request->subject), ret_subject);
     if (request->subject != NULL && ret_subject->bytes > 0) return true;
-    answer_sentence(request, STATUS_BAD_FORMAT, "subject: expected text that is not blank");
+    answer_sentence(request, STATUS_BAD_FORMAT,
+                    "subject: expected text that is not blank; only a topic with a period can do without");
     return false;
 }
 
@@ -74,6 +76,7 @@ bool rounds_find(struct request *request, const struct machine_topic *topic) {
     const struct topic_terms *terms = &topic->record.terms;
     struct subject subject;
     struct refusal refusal;
+    if (asset_reads_name_one(request, topic)) return asset_reads_find(request, topic);
     if (!rounds_take_subject(request, &subject)) return false;
     struct item_subject name = {topic->record.name, subject_text(&subject)};
     if (topic_has_cases(terms)) name.text = slice_of_text(request->subject);

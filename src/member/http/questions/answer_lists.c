@@ -31,6 +31,12 @@ static enum status answer_lists_take_subjects(struct request *request, const cha
     return argument_take_bool(value, &request->docket.has_subjects);
 }
 
+static enum status answer_lists_take_since(struct request *request, const char *value) {
+    request->docket.has_since = true;
+    return argument_question.read(request, value);
+}
+
+const struct argument_kind answer_lists_since = {answer_lists_take_since, "a question id of 32 hexadecimal digits"};
 const struct argument_kind answer_lists_after = {answer_lists_take_after,
                                                  "0, now, or the position at which an earlier answer ended"};
 const struct argument_kind answer_lists_subjects = {answer_lists_take_subjects, "true or false"};
@@ -50,10 +56,32 @@ static void answer_lists_refuse(struct request *request, enum status why) {
                           "this position is of another topic, or beyond the %" PRIu64
                           " answers that are certified here",
                           run->certified);
+    else if (why == STATUS_UNKNOWN_QUESTION)
+        (void)refusal_say(&refusal, why, "since: this member knows no such sealed question of this topic");
     else
         (void)refusal_say(&refusal, STATUS_UNAVAILABLE,
                           "this part of the log is being repaired; try again in a moment");
     answer_refusal(request, &refusal);
+}
+
+/* Where the list stood when the question of `since` was sealed. No answer to it comes before that. */
+static enum status answer_lists_find_seal(struct request *request, uint64_t *ret_after) {
+    const struct index_source *log = &http_index(request->http)->source;
+    struct record_belief verdict;
+    struct track_terms terms;
+    struct track_record sealed;
+    enum record_kind kind;
+    struct slice bytes;
+    uint64_t leaf;
+    if (index_find_verdict(http_index(request->http), &request->id, &leaf) != STATUS_OK)
+        return STATUS_UNKNOWN_QUESTION;
+    TRY(log->leaf(log->context, leaf, &bytes));
+    TRY(record_belief_read(bytes, &kind, &verdict));
+    if (!record_belief_is_tracked(&verdict) || !slice_equal(verdict.topic, slice_of_text(request->topic)))
+        return STATUS_UNKNOWN_QUESTION;
+    TRY(record_track_of(&verdict, &terms, &sealed));
+    *ret_after = sealed.listed;
+    return STATUS_OK;
 }
 
 static enum status answer_lists_find_start(struct request *request, const struct answer_list *list) {
@@ -65,6 +93,7 @@ static enum status answer_lists_find_start(struct request *request, const struct
     run->lacked = oldest.at.number;
     run->certified = newest.at.number;
     if (run->position == NULL && !run->has_start) run->after = run->is_from_now ? run->certified : run->lacked;
+    if (run->has_since && run->position == NULL) TRY(answer_lists_find_seal(request, &run->after));
     run->has_start = true;
     return run->after < run->lacked ? STATUS_NOT_FOUND : STATUS_OK;
 }

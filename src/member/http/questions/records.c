@@ -5,6 +5,7 @@
 #include "api/render.h"
 #include "api/topic.h"
 #include "client/connection.h"
+#include "diagnosis/health_assets.h"
 #include "diagnosis/health_tracks.h"
 #include "http/server/resource.h"
 #include "machine/juries/jury_reads.h"
@@ -34,6 +35,7 @@ static void records_put_troubles(struct text *text, struct http *http, const str
         {"name", "cause"}, {"level", "level"}, {"cause", "detail"}, {"remedy", "next"}};
     json_t *troubles = json_array();
     health_tracks_add_of(http_machine(http), topic, http_self(http), troubles);
+    health_assets_add_of(http_index(http), topic, troubles);
     text_put_text(text, ", \"troubles\": [");
     for (size_t i = 0; i < json_array_size(troubles); i++) {
         for (size_t f = 0; f < sizeof fields / sizeof *fields; f++) {

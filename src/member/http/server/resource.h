@@ -88,7 +88,7 @@ void questions_handle_lookup(struct request *request);
 void questions_handle_history(struct request *request);
 
 /* answer_lists.c, due.c, records.c */
-extern const struct argument_kind answer_lists_after, answer_lists_subjects;
+extern const struct argument_kind answer_lists_after, answer_lists_since, answer_lists_subjects;
 void answer_lists_handle(struct request *request);
 void answer_lists_handle_table(struct request *request);
 void due_handle(struct request *request);
