@@ -7,6 +7,7 @@ decides on them.
 """
 
 from ._amounts import Amount, Duration
+from ._answer_list import ListedAnswer
 from ._answers import (
     Ack,
     Attachment,
@@ -64,7 +65,21 @@ from ._spot_figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFi
 from ._stations import Answered, RefusedAnswer
 from ._table import Caseload, CertifiedJuror, CertifiedTable, verify_table
 from ._textbook import Textbook, TextbookSum
-from ._topics import Change, Cover, Found, LeftOut, ListStanding, Move, Moved, Moves, Overlap, Proposal, Source, Topic
+from ._topics import (
+    Change,
+    Cover,
+    Found,
+    LeftOut,
+    ListStanding,
+    Move,
+    Moved,
+    Moves,
+    Overlap,
+    Proposal,
+    Roles,
+    Source,
+    Topic,
+)
 from ._tracked import CertifiedRecord, Reason, RecordCounts
 from ._trust import Trust
 from ._verify import (
@@ -89,14 +104,13 @@ __all__ = [
     "CertifiedTopic", "Change", "CheckHistory", "CheckMember", "CheckedTable", "Checkers", "ClassFigures", "Clock",
     "Combined", "Cover", "CurvePoint", "Decision", "Decisions", "Doubt", "DrawnCase", "Duration", "Error", "Estimate",
     "Event", "Events", "Evidence", "Figures", "Finding", "Follower", "Found", "GroupCheck", "GroupChecks", "Immediate",
-    "InvalidCertificate", "InvalidReceipt", "Jury", "Lack", "Lead", "LeftOut", "ListStanding", "Listing",
-    "LoggedReport", "Member", "MemberFigures", "Move", "Moved", "Moves", "NotChecked", "Note", "Number", "Overlap",
-    "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Reason", "RecordCounts", "Refusal", "Refused",
-    "RefusedAnswer", "Reported", "Result", "Round", "Said", "Sample", "Signer", "Source", "Spared", "SpotCase",
-    "SpotCheck", "SpotChecked", "Standing", "State", "Status", "TableClass", "TableFigures", "Terms", "Textbook",
-    "TextbookSum", "Tip",
-    "ToReview", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update",
-    "Verdict", "Weighed", "Written", "backtest", "combine", "decide", "decide_many", "follow", "verify",
-    "verify_absence", "verify_blocklist", "verify_list", "verify_receipt", "verify_report", "verify_spot_check",
-    "verify_table",
+    "InvalidCertificate", "InvalidReceipt", "Jury", "Lack", "Lead", "LeftOut", "ListStanding", "ListedAnswer",
+    "Listing", "LoggedReport", "Member", "MemberFigures", "Move", "Moved", "Moves", "NotChecked", "Note", "Number",
+    "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Reason", "RecordCounts", "Refusal",
+    "Refused", "RefusedAnswer", "Reported", "Result", "Roles", "Round", "Said", "Sample", "Signer", "Source", "Spared",
+    "SpotCase", "SpotCheck", "SpotChecked", "Standing", "State", "Status", "TableClass", "TableFigures", "Terms",
+    "Textbook", "TextbookSum", "Tip", "ToReview", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories",
+    "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed", "Written", "backtest", "combine", "decide",
+    "decide_many", "follow", "verify", "verify_absence", "verify_blocklist", "verify_list", "verify_receipt",
+    "verify_report", "verify_spot_check", "verify_table",
 ]  # fmt: skip

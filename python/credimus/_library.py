@@ -377,6 +377,39 @@ class Audit(Structure):
     ]  # fmt: skip
 
 
+ANSWER_UNKNOWN, ANSWER_OUTAGE = -2, -3
+
+
+class ListedAnswer(Structure):
+    """struct credimus_answer"""
+
+    _fields_ = [
+        ("size", c_size_t),
+        *((name, c_uint64) for name in ("number", "time_s")),
+        *((name, c_int32) for name in ("answer", "earlier", "verdict")),
+        ("checkers_count", c_uint32),
+        ("question", c_uint8 * 16),
+        ("position", c_char * 32),
+        ("subject", c_char * 401),
+        ("truth", c_char * 129),
+        ("checkers", c_char * 1024),
+    ]
+
+
+class Answers(Structure):
+    """struct credimus_answers"""
+
+    _fields_ = [
+        *((name, c_uint64) for name in ("count", "later", "as_of_us")),
+        *((name, c_char * 32) for name in ("after", "until")),
+        ("hypotheses_count", c_uint32),
+        ("hypotheses", c_char * 129 * 16),
+        ("rows", List),
+        ("number", c_uint64),
+        ("hash", c_uint8 * 32),
+    ]
+
+
 class Reliance(Structure):
     """struct credimus_reliance"""
 
@@ -549,6 +582,8 @@ library.credimus_check_since.argtypes = (POINTER(Check), c_uint64, c_void_p, c_s
 library.credimus_late_join.argtypes = (POINTER(Late), c_void_p, c_size_t, POINTER(Calls), POINTER(c_uint64))
 library.credimus_calls_next.argtypes = (POINTER(Calls), POINTER(Juror))
 library.credimus_docket_next.argtypes = (POINTER(List), POINTER(Case))
+library.credimus_trust_answers.argtypes = (c_void_p, *BUFFER, POINTER(Inquiry), *BUFFER, POINTER(Answers), FAULT)
+library.credimus_answers_next.argtypes = (POINTER(Answers), POINTER(ListedAnswer))
 library.credimus_decide.argtypes = (POINTER(Table), POINTER(Decision), FAULT)
 library.credimus_decide_many.argtypes = (POINTER(Table), c_void_p, c_size_t, POINTER(Decisions), FAULT)
 library.credimus_textbook_sum.argtypes = (POINTER(Promise), POINTER(c_int64), c_uint32, POINTER(c_int64))

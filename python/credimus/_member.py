@@ -7,13 +7,13 @@ import re
 import time
 import warnings
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
 from datetime import datetime
-from functools import cache, partial
+from functools import cache
 from typing import Any, Literal, TypeVar
 
 from . import _checking
 from ._amounts import Amount, Duration, exact, nats, places, rounded, seconds
+from ._answer_list import FollowingAnswers, ListedAnswer
 from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
 from ._asking import ask_all
 from ._bans import Ban, BanPage, Blocking, BlockingLookup
@@ -23,18 +23,18 @@ from ._check_answers import GroupCheck, GroupChecks
 from ._checked_table import CheckedTable, verify_spot_check
 from ._combine import subjects_of
 from ._connection import LIST_BYTES_MAX, Connection, Fields, FilePath, decode, given, locate
-from ._errors import BadAnswer, InvalidCertificate, Refused, UnexpectedVerdict, Unreachable
+from ._errors import BadAnswer, Refused, UnexpectedVerdict, Unreachable
 from ._events import Events
 from ._evidence import Evidence, Reach, evidence_fields, in_utc, target_fields
-from ._labels import for_each_hypothesis, is_a, listed, some, text_of
-from ._recent_check import JuryProofs, fetch_proofs
+from ._gate import Gate
+from ._labels import for_each_hypothesis, is_a, listed, text_of
 from ._results import Result, results_of
 from ._rounds import Round, Rounds
 from ._sightings import Receipt, Refusal, Reported, Sighting, portions
 from ._stations import Answered, answer_all, report_all
 from ._topics import Change, Changes, Found, Lookup, Moves, Overlap, Proposal, Topic, Topics
 from ._trust import Trust
-from ._verify import Verdict, verify
+from ._verify import Verdict
 from ._waiting import NotYet, await_answer
 
 RATE_TRIES = 10
@@ -375,6 +375,9 @@ class Member:
         marking: Literal["green", "amber", "amber+strict", "red"] | None = None,
         checkers: Iterable[str] | None = None,
         check_limit: Duration | None = None,
+        stations: Iterable[str] | None = None,
+        period: Duration | None = None,
+        period_offset: Duration | None = None,
         end: bool = False,
         ack: Ack = "committed",
         **terms: object,
@@ -384,7 +387,10 @@ class Member:
         What is not given stays as it is or, for a new topic, as its kind begins. The result has a `warning` if
         nothing could be decided under these terms. Other `terms` go as the API names them, such as kind="jury" and
         secret=True; kind="jury", one_in=20 and by_class=True for a calibrated one; kind="series",
-        unit="m", tolerance="0.5" and period=60; or kind="question", one_in=20 and checker="m0".
+        unit="m", tolerance="0.5" and period=60; or kind="question" and one_in=20.
+
+        A topic of questions takes a lone checker="m0", or `checkers` and answers_needed=2; and `stations`, the names
+        of the members who may report.
 
         A new calibrated jury can get `checkers`, the names of the members who may open and answer its spot checks.
         A check lapses unless it is final within `check_limit`, which is a week by default.
@@ -405,6 +411,9 @@ class Member:
             "lifetime": None if lifetime is None else exact(seconds(lifetime)),
             "marking": marking,
             "checkers": given(checks) or None,
+            "stations": None if stations is None else listed(stations, "stations"),
+            "period": None if period is None else exact(seconds(period)),
+            "period_offset": None if period_offset is None else exact(seconds(period_offset)),
             "end": end or None,
             **terms,
         }
@@ -608,6 +617,8 @@ class Member:
         follow: bool = False,
         one_in: int = 0,
         allow_broken_bound: bool = False,
+        allow_refuted: bool = False,
+        checker: str | Iterable[str] | None = None,
         timeout: Duration = math.inf,
     ) -> Iterator[Result]:
         """A topic's sealed questions or a calibrated jury's cases, verified and without a gap, the undecided ones too.
@@ -621,18 +632,39 @@ class Member:
             after: The `position` of a result, from any member of the group; 0 for the start; or "now".
             follow: Wait for further results instead of ending, also while the member restarts.
             one_in: Raise UnexpectedVerdict rather than give a result with a weaker bound.
-            allow_broken_bound: Give a jury's results even if its last final check has found its bound broken.
+            allow_broken_bound: Give verdicts even if their record is now over its bound, or a check found it broken.
+            allow_refuted: Give the verdicts of a track record that has ended, too.
+            checker: As for `verify`.
             timeout: With `follow`, raise TimeoutError after so long without a result.
         """
         _topic(topic)
         trust = genesis if isinstance(genesis, Trust) else Trust(genesis)
-        demands = {"one_in": one_in, "allow_broken_bound": allow_broken_bound}
+        demands: dict[str, Any] = {
+            "one_in": one_in,
+            "allow_broken_bound": allow_broken_bound,
+            "allow_refuted": allow_refuted,
+        }
+        demands["checker"] = checker if checker is None or isinstance(checker, str) else tuple(checker)
         return results_of(self._connection, topic, trust, str(after), demands, follow, seconds(timeout))
+
+    def answers(
+        self,
+        topic: str,
+        genesis: bytes | FilePath | Trust,
+        after: str | int = 0,
+        *,
+        follow: bool = False,
+        timeout: Duration = math.inf,
+    ) -> Iterator[ListedAnswer]:
+        """The answers of a topic of questions and their corrections, with who gave them; otherwise like `results`."""
+        _topic(topic)
+        trust = genesis if isinstance(genesis, Trust) else Trust(genesis)
+        return FollowingAnswers(self._connection, topic, trust, str(after), {}).rows(follow, seconds(timeout))
 
     def gate(
         self,
         topic: str,
-        subject: str | int,
+        subject: str | int | None,
         genesis: bytes | FilePath | Trust,
         *,
         expect: object = None,
@@ -644,58 +676,28 @@ class Member:
         """Wait until a case or a question is sealed, also while the member restarts, and verify its certificate.
 
         Args:
-            topic: The jury, or the topic of questions.
-            subject: The case.
+            topic: The jury, the topic of questions, or the series.
+            subject: The case. An asset or a series stands for its newest period, and None for a topic's only asset.
             genesis: As for `verify`. The member itself need not be trusted.
             expect: The hypothesis that it must be decided for. Default: any.
             timeout: How long to wait.
             checked_within: Also demand that the last spot check that has ended found the jury's bound kept, on the
                 cases from within that time. A check that is still open changes nothing.
             checkers: With `checked_within`, the members who may have answered that check. Default: any checker.
-            demands: Further arguments of `verify`, such as one_in=20.
+            demands: Further arguments of `verify`, such as one_in=20. Except in a jury, `max_age` is by default an
+                hour, or the newest period.
 
         Raises:
             TimeoutError: The case is not sealed and signed yet.
-            UnexpectedVerdict: It is undecided, misses a requirement, or the jury's last final check has found its bound
-                broken.
+            UnexpectedVerdict: It is undecided, old or refuted, misses a requirement, or its bound is broken.
         """
-        (case,), wanted = subjects_of([subject]), _label(expect)
+        (case,), wanted = ("",) if subject is None else subjects_of([subject]), _label(expect)
         within = None if checked_within is None else seconds(checked_within)
         if within is None and checkers is not None:
             raise ValueError("checkers needs checked_within")
-        check = partial(verify, genesis=genesis, topic=topic, subject=case, expect=wanted, **demands)
-        with suppress(InvalidCertificate):
-            check(certificate=b"")  # A job that is set up wrongly must not wait for a verdict.
-
-        def look(connection: Connection) -> tuple[bytes, JuryProofs]:
-            jury = decode(connection.fetch(_topic(topic), {}), Topic)
-            if jury.kind not in ("jury", "question"):
-                raise ValueError(f"{topic} is a {jury.kind}, not a jury")
-            if wanted not in (None, *jury.hypotheses):
-                raise ValueError(f"{topic} never says {wanted!r}; expect one of {some(jury.hypotheses)}")
-            if within is not None and jury.checkers is None:
-                raise ValueError(f"{topic} has no checkers, so it has no spot check for checked_within")
-            belief = decode(connection.listen(f"{_topic(topic)}/question", {"subject": case}), Belief)
-            if belief.status == "open":
-                raise NotYet("the case still takes votes")
-            sealed = connection.fetch(f"/v1/certificates/{_id(belief.question)}", {})
-            is_waived = demands.get("allow_broken_bound") or demands.get("valid_only")
-            if within is None and (belief.jury is None or is_waived):
-                return sealed, JuryProofs()
-            return sealed, fetch_proofs(connection, _topic(topic), within)._replace(checkers=checkers)
-
-        certificate, proofs = await_answer(self._connection, seconds(timeout), look)
-        try:
-            verdict = check(certificate=certificate, _proofs=proofs)
-        except UnexpectedVerdict:  # An undecided case fails any demand, which would hide the cause.
-            roster = demands.get("roster")
-            verdict = verify(certificate, genesis, roster=roster, topic=topic, subject=case, valid_only=True)
-            if verdict.outcome is not None:
-                raise
-        if verdict.outcome is None or verdict.is_open:
-            why = f" ({verdict.reason})" if verdict.reason else ""
-            raise UnexpectedVerdict(f"the certificate is valid, but {case!r} has no final verdict{why}", "NO_VERDICT")
-        return verdict
+        return Gate(_topic(topic), topic, case, wanted, within, checkers, demands).run(
+            self._connection, genesis, seconds(timeout)
+        )
 
     def table_certificate(
         self,

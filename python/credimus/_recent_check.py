@@ -18,6 +18,9 @@ class JuryProofs(NamedTuple):
     check: bytes = b""
     since_s: int = 0
     checkers: str | Iterable[str] | None = None
+    answers: bytes = b""  # in a topic of questions, those since the seal
+    demands: int = 0
+    now_us: int = 0  # when the gate looked
 
 
 class _LastCheck(Struct):

@@ -33,7 +33,7 @@ class Result(NamedTuple):
         odds: Those that a jury's majority has reached. None elsewhere.
         time: When it was sealed, or when a round began.
         position: Store it once you have acted, to go on from there later, at any member.
-        record: The topic's track record at the end of that table. None elsewhere, and for a result of an earlier record.
+        record: The topic's track record at the end of that table. None elsewhere, or if it is of an earlier record.
         round: All that a round's certificate proves, such as its `value`, `low` and `high`. None elsewhere.
     """
 
@@ -102,6 +102,10 @@ class Following(Generic[Row]):
             if not page.has_more and not self._listen(end):
                 raise TimeoutError(f"no result from {self._connection.url} for {patience:g} s")
 
+    def query(self) -> Fields:
+        """For the next certificate."""
+        return {"limit": 1} if self._after == "now" else {"after": self._after, "limit": TABLE_ROWS}
+
     def verify(self, file: bytes) -> Page:
         """The certificate that was fetched after the present position."""
         if self._after == "now":
@@ -125,7 +129,7 @@ class Following(Generic[Row]):
     def _look(self, connection: Connection, may_wait: bool = True) -> Page:
         """The cursor comes first, so that whatever is sealed too late for the table lies after it."""
         self._cursor = decode(connection.fetch("/v1/verdicts", {"after": "now"}), Changes).position
-        query: Fields = {"limit": 1} if self._after == "now" else {"after": self._after, "limit": TABLE_ROWS}
+        query = self.query()
         try:
             page = self.verify(
                 connection.fetch(f"/v1/topics/{self._topic}/{self.resource}", query, most=LIST_BYTES_MAX)

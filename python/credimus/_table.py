@@ -1,7 +1,7 @@
 """A service that acts on thousands of verdicts checks one certificate, and must know that no case was left out."""
 
 from array import array
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from ctypes import addressof, c_uint64, create_string_buffer, string_at
 from dataclasses import dataclass
 from datetime import datetime
@@ -21,6 +21,7 @@ from ._tracked import REASONS, CertifiedRecord, Reason, explain_question
 from ._trust import Trust
 from ._verify import (
     _certificate,
+    _checkers,
     _demand,
     _hypotheses,
     _judge,
@@ -134,6 +135,8 @@ def verify_table(
     max_missing: int | None = None,
     allow_partial: bool = False,
     allow_broken_bound: bool = False,
+    allow_refuted: bool = False,
+    checker: str | Iterable[str] | None = None,
     valid_only: bool = False,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
@@ -149,9 +152,9 @@ def verify_table(
     """
     file, demand = _certificate(certificate), _demand(_library.TABLE, _policy(None, None, 0, threshold), topic)
     account, audit, track = _library.Account(), _library.Audit(), _library.Track()
-    waivers = _waivers(valid_only, partial=allow_partial, broken_bound=allow_broken_bound)
+    waivers = _waivers(valid_only, partial=allow_partial, broken_bound=allow_broken_bound, refuted=allow_refuted)
     reliance = _reliance(demand, waivers, max_age, one_in, after=after, whole=whole, max_missing=max_missing)
-    reliance.demands = _library.DEMAND_PRESENT * _is_page
+    reliance.demands, reliance.checkers = _library.DEMAND_PRESENT * _is_page, _checkers(checker)
     found, founder_alone = _judge(file, genesis, roster, reliance, account=account, audit=audit, track=track)
     calls, may_lack_ballots = _all_calls(audit.late) if account.has_ballots else (None, None)
     subjects, answers, odds, ballots, needed_odds = [], array("b"), array("I"), array("H"), array("I")

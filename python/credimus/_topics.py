@@ -9,6 +9,20 @@ from ._answers import Status, Terms, TrackRecord
 from ._check_answers import Checkers
 
 
+class Roles(Struct, frozen=True):
+    """Who may answer and who may report in a topic of questions; None for all members.
+
+    Attributes:
+        answers_needed: So many checkers' votes make an answer.
+        trusted_alone: They are so few that a reader must name them, as `checker`.
+    """
+
+    answers_needed: int
+    trusted_alone: bool
+    checkers: tuple[str, ...] | None
+    stations: tuple[str, ...] | None
+
+
 class Topic(Struct, frozen=True):
     """A list, a jury, series or questions. Of a list's `subjects`, those decided for the first hypothesis are `listed`.
 
@@ -18,10 +32,10 @@ class Topic(Struct, frozen=True):
         height: Since which it has these terms.
         warning: Why nothing can be decided under them, or what they don't protect against.
         strengths: In a jury, what the votes of these members are worth, in nats.
-        period: Of a series' rounds, in seconds.
+        period: Of a series' rounds or a topic's questions, in seconds. Those begin `period_offset` after its multiples.
         witnesses_wanted: How many members an entry of a list takes now. This and the other terms of lists need rules 6.
         withstands: So many liars can add nothing.
-        checker: In a topic of questions, the member whose answers make its track record.
+        checker: In a topic of questions, the member whose answers alone make its track record, if any.
     """
 
     topic: str
@@ -53,6 +67,8 @@ class Topic(Struct, frozen=True):
     check_one_in: int | None = None
     answer_within: float | None = None
     waiting_max: int | None = None
+    period_offset: int | None = None
+    roles: Roles | None = None
 
 
 class Proposal(Struct, frozen=True):

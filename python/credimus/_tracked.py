@@ -8,7 +8,9 @@ from msgspec import Struct
 
 from ._library import library
 
-Reason: TypeAlias = Literal["no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit", "unseen_rival"]
+Reason: TypeAlias = Literal[
+    "no_quorum", "weak_evidence", "over_bound", "too_many_waiting", "low_credit", "unseen_rival"
+]
 """Why a sealed question has no verdict."""
 
 REASONS: tuple[Reason | None, ...] = (None, *get_args(Reason))  # by libcredimus' numbers
@@ -22,7 +24,7 @@ class RecordCounts(NamedTuple):
             `right` one for this.
         mistaken: The verdicts for it whose answer was another. Those whose answer is late are `overdue`, and those
             that the checker could not answer are `forfeited`.
-        credit: From 0 to 100. A verdict takes 50.
+        credit: 0 if it is below that. A verdict takes at least 20.
     """
 
     answered: int
@@ -35,18 +37,19 @@ class RecordCounts(NamedTuple):
 
 
 class CertifiedRecord(Struct, frozen=True):
-    """A topic's track record, as a question was sealed. It holds if the `checker` answers truly.
+    """A topic's track record, as a question was sealed. It holds if its checkers answer truly.
 
     Attributes:
+        checker: The lone checker; None if several vote.
         one_in: At a verdict, at most 1 in so many answered questions with each other truth had got a wrong one.
         check_one_in: One question in so many is drawn to be answered.
         answer_within: After so many seconds an answer is overdue.
         waiting: The verdicts that await their answers, with the overdue ones. At `waiting_max`, verdicts stop.
         since: When this record began.
-        text: The promise and the counts, in lines for people.
+        text: How often it was wrong, in lines for people; by the newest counts that the certificate has.
     """
 
-    checker: str
+    checker: str | None
     one_in: int
     check_one_in: int
     answer_within: Decimal

@@ -225,6 +225,8 @@ def verify(
     allow_independent: bool = False,
     allow_unpromised: bool = False,
     allow_broken_bound: bool = False,
+    allow_refuted: bool = False,
+    checker: str | Iterable[str] | None = None,
     valid_only: bool = False,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
@@ -254,7 +256,10 @@ def verify(
         allow_independent: That bound may rest on the asker's claim that the members' evidence is independent.
         allow_unpromised: Accept an asked number, pool or standing question, which has no bound.
         allow_broken_bound: Accept a jury's case even if the last final check has found its bound broken. Most single
-            cases don't show that; `Member.gate` and `verify_table` do.
+            cases don't show that; `Member.gate` and `verify_table` do. Also a verdict whose track record is now over
+            its bound.
+        allow_refuted: Accept a verdict that its answer contradicts, or whose topic or track record has ended.
+        checker: The members whose answers you trust alone. A track record that rests on so few needs them named.
         valid_only: Apply no default, so that even an open question passes. The other arguments still apply.
         threshold: The share of members that must have signed, such as "9/10"; above 2/3.
         max_age: How old it may be, by this machine's clock. A topic's final verdict counts from its own time.
@@ -271,12 +276,19 @@ def verify(
     if min_accuracy is not None:
         demand.min_accuracy = str(min_accuracy).replace("\0", "?").encode()  # ctypes would cut it there
     file, track = _certificate(certificate), _library.Track()
-    waivers = _waivers(valid_only, unpromised=allow_unpromised, broken_bound=allow_broken_bound)
+    waivers = _waivers(valid_only, unpromised=allow_unpromised, broken_bound=allow_broken_bound, refuted=allow_refuted)
     reliance = _reliance(demand, waivers, max_age, one_in, allow_independent=allow_independent)
+    reliance.checkers = _checkers(checker)
     if _proofs is not None:
+        reliance.answers, reliance.answers_size, reliance.demands = (
+            _proofs.answers,
+            len(_proofs.answers),
+            _proofs.demands,
+        )
+        reliance.now_us = _proofs.now_us or reliance.now_us
         reliance.jury_table, reliance.jury_table_size = _proofs.table, len(_proofs.table)
         reliance.last_check, reliance.last_check_size = _proofs.check, len(_proofs.check)
-        reliance.checked_since_s, reliance.checkers = _proofs.since_s, _checkers(_proofs.checkers)
+        reliance.checked_since_s, reliance.checkers = _proofs.since_s, _checkers(_proofs.checkers or checker)
     judged = _judge(file, genesis, roster, reliance, track=track)
     verdict = _verdict(*judged, track)
     if title not in (None, verdict.title) or (question is not None and question.lower() != verdict.question):
@@ -398,12 +410,20 @@ def _demand(
     return _library.Demand(policy, *pins, kind=kind, min_support=min_support)
 
 
-def _waivers(valid_only: bool, *, unpromised: bool = False, partial: bool = False, broken_bound: bool = False) -> int:
+def _waivers(
+    valid_only: bool,
+    *,
+    unpromised: bool = False,
+    partial: bool = False,
+    broken_bound: bool = False,
+    refuted: bool = False,
+) -> int:
     return (
         _library.VALID_ONLY * bool(valid_only)
         | _library.ALLOW_UNPROMISED * bool(unpromised)
         | _library.ALLOW_PARTIAL * bool(partial)
         | _library.ALLOW_BROKEN_BOUND * bool(broken_bound)
+        | _library.ALLOW_REFUTED * bool(refuted)
     )
 
 
@@ -496,7 +516,7 @@ def _judge(
         if _rely(trust._given, file, reliance, again) == _library.HOLDS and _proofs_hold(trusted, reliance):
             answer = _library.HOLDS
     if answer == _library.TWO_HISTORIES:
-        files = filter(None, (file, reliance.jury_table, reliance.last_check))
+        files = filter(None, (file, reliance.jury_table, reliance.last_check, reliance.answers))
         trust._keep(proof := next(filter(None, (trust._proof(one, history) for one in files))))
         raise TwoHistories(proof)
     if answer != _library.HOLDS:
@@ -551,11 +571,11 @@ def _topic(claim: _library.Claim, founder_alone: bool) -> CertifiedTopic:
 
 
 def _record(track: _library.Track, hypotheses: tuple[str, ...]) -> CertifiedRecord | None:
-    if not track.checker:
+    if not track.since_height:
         return None
     counts = (RecordCounts(*(getattr(of, name) for name in RecordCounts._fields)) for of in track.of)
     return CertifiedRecord(
-        checker=track.checker.decode(),
+        checker=track.checker.decode() or None,
         one_in=track.one_in,
         check_one_in=track.check_one_in,
         answer_within=Decimal(track.answer_within_us) / 10**6,

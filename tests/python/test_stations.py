@@ -9,7 +9,7 @@ from unittest import mock
 import pandas as pd
 
 from cluster import WATCHDOG_S, Cluster
-from credimus import Member, Refused, UnexpectedVerdict, verify, verify_table
+from credimus import Member, Refused, Roles, UnexpectedVerdict, verify, verify_table
 
 NAMES = ["worn", "sound"]
 
@@ -23,7 +23,11 @@ class Stations(unittest.TestCase):
 
     def adopt(self, topic: str, **terms: object) -> None:
         for member in self.members[:3]:
-            member.propose_topic(topic, *[NAMES][: terms.get("kind") != "series"], **terms or {"kind": "question", "one_in": 20, "checker": "m0"})
+            member.propose_topic(
+                topic,
+                *[NAMES][: terms.get("kind") != "series"],
+                **terms or {"kind": "question", "one_in": 20, "checker": "m0"},
+            )
         self.cluster.wait_until(lambda: all(topic in it.topics() for it in self.members), "the topic is adopted")
 
     def all_find_worn(self, topic: str, subjects: list[str]) -> None:
@@ -36,6 +40,13 @@ class Stations(unittest.TestCase):
             rows = one * len(subjects) if isinstance(one, list) else pd.concat([one] * len(subjects))
             self.assertEqual(member.tell_questions(topic, subjects, rows, **more, ack="final").accepted, len(subjects))
         self.cluster.settle()
+
+    def show_the_rival(self, topic: str, subjects: list[str]) -> None:
+        for member in self.members:
+            member.tell_questions(topic, subjects, [{"worn": -9, "sound": 0}] * len(subjects), ack="final")
+        self.cluster.settle()
+        for checker in self.members[: 2 if topic == "halls" else 1]:
+            checker.answer(topic, dict.fromkeys(subjects, "sound"), ack="final")
 
     def test_answers_earn_verdicts_that_a_consumer_verifies(self) -> None:
         self.adopt("pumps")
@@ -55,15 +66,66 @@ class Stations(unittest.TestCase):
         self.assertEqual((said.accepted, said.calls, said.contradicted), (2, 1, 1))
         self.assertEqual(checker.answer("pumps", pd.Series("worn", subjects), correct=True).accepted, 60)
 
+        self.show_the_rival("pumps", [f"s{i}" for i in range(20)])
+        first = list(consumer.results("pumps", self.genesis))
         self.all_find_worn("pumps", ["earned"])
-        (result,) = consumer.results("pumps", self.genesis, first[-1].position, one_in=20)
+        for unnamed in (
+            lambda: list(consumer.results("pumps", self.genesis)),
+            lambda: consumer.gate("pumps", "earned", self.genesis),
+        ):
+            self.assertRaisesRegex(UnexpectedVerdict, "the checker m0.*checker", unnamed)
+        (result,) = consumer.results("pumps", self.genesis, first[-1].position, one_in=20, checker="m0")
         self.assertEqual((result.outcome, result.record.counts["worn"].answered), ("worn", 60))
-        self.assertEqual(result.position, verify_table(consumer.table_certificate("pumps"), self.genesis).until)
-        self.assertEqual(list(consumer.results("pumps", self.genesis, "now")), [])
-        self.assertRaises(UnexpectedVerdict, list, consumer.results("pumps", self.genesis, one_in=21))
-        verdict = consumer.gate("pumps", "earned", self.genesis, expect="worn", one_in=20)
-        self.assertEqual(verdict.record, result.record)
-        self.assertEqual(verify(consumer.certificate(verdict.question), self.genesis).record, result.record)
+        self.assertEqual(
+            result.position, verify_table(consumer.table_certificate("pumps"), self.genesis, checker="m0").until
+        )
+        self.assertEqual(list(consumer.results("pumps", self.genesis, "now", checker="m0")), [])
+        self.assertRaises(UnexpectedVerdict, list, consumer.results("pumps", self.genesis, one_in=21, checker="m0"))
+        verdict = consumer.gate("pumps", "earned", self.genesis, expect="worn", one_in=20, checker=["m1", "m0"])
+        self.assertEqual(verdict.record.counts, result.record.counts)
+        self.assertEqual(
+            verify(consumer.certificate(verdict.question), self.genesis, checker="m0").record.counts,
+            result.record.counts,
+        )
+
+        listed = list(consumer.answers("pumps", self.genesis))
+        self.assertEqual(
+            [it[:5] for it in listed if it.subject == "p0"],
+            [("p0", "sound", None, None, ("m0",)), ("p0", "worn", "sound", None, ("m0",))],
+        )
+        checker.answer("pumps", {"earned": "sound"}, ack="final")
+        (last,) = consumer.answers("pumps", self.genesis, listed[-1].position)
+        self.assertEqual(last[:4], ("earned", "sound", None, "worn"))
+        with self.assertRaisesRegex(UnexpectedVerdict, "the checkers say sound.*allow_refuted"):
+            consumer.gate("pumps", "earned", self.genesis, checker="m0")
+        consumer.gate("pumps", "earned", self.genesis, checker="m0", allow_refuted=True, allow_broken_bound=True)
+
+    def test_gate_finds_an_assets_newest_period(self) -> None:
+        everybody = [f"m{i}" for i in range(4)]
+        self.adopt(
+            "halls",
+            kind="question",
+            one_in=20,
+            period=timedelta(hours=1),
+            checkers=everybody[:3],
+            answers_needed=2,
+            stations=everybody,
+        )
+        topic = self.members[0].topics()["halls"]
+        self.assertEqual(
+            (topic.period, topic.period_offset, topic.roles),
+            (3600, 0, Roles(2, False, tuple(everybody[:3]), tuple(everybody))),
+        )
+        hour = datetime.now(timezone.utc).replace(minute=0, second=0, microsecond=0)
+        subjects = [f"hall/{hour - timedelta(hours=ago):%Y-%m-%dT%H:%M:%SZ}" for ago in range(64, 2, -1)]
+        self.show_the_rival("halls", [f"other{it}" for it in subjects[:20]])
+        self.all_find_worn("halls", subjects[:60])
+        for checker in self.members[:2]:
+            checker.answer("halls", dict.fromkeys(subjects[:60], "worn"), ack="final")
+        self.all_find_worn("halls", subjects[60:])
+        gate = self.members[3].gate
+        self.assertRaisesRegex(UnexpectedVerdict, "stale.*max_age", gate, "halls", "hall", self.genesis, timeout=1)
+        self.assertEqual(gate("halls", "hall", self.genesis, max_age=timedelta(hours=5)).subject, subjects[-1])
 
     def test_a_follower_outlasts_its_members_restart(self) -> None:
         self.adopt("valves")
@@ -107,6 +169,7 @@ class Stations(unittest.TestCase):
         found = [next(results) for _ in times]
         self.assertEqual([(it.subject, it.value, it.time) for it in found], [("pier", *it) for it in enumerate(times)])
         self.assertEqual(list(self.members[3].results("level", self.genesis, found[-1].position)), [])
+        self.assertEqual(self.members[3].gate("level", "pier", self.genesis).value, 2)
 
     def test_nothing_is_sent_of_a_table_that_is_unusable(self) -> None:
         self.adopt("fans")
