@@ -738,6 +738,20 @@ tests:
               description: >-
                 Too many verdicts were wrong or are overdue, so they have stopped. `credimus record` says how many more answers
                 end that. See whether the sensors have failed, and correct answers that were wrong.
+  - name: an asset of a is far over the bound
+    interval: 1m
+    input_series:
+      - series: 'credimus_cause{instance="a", job="credimus", cause="asset_over_bound"}'
+        values: "1x20"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CredimusAssetOverBound
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "a", job: "credimus", cause: "asset_over_bound"}
+            exp_annotations:
+              summary: "an asset in a topic of a is far over the bound"
+              description: >-
+                Its verdicts go on, since the bound is for the whole topic. `credimus record` names it. See whether its sensors have failed.
   - name: answers are overdue in a topic of a, but only briefly at b
     interval: 1m
     input_series:

@@ -410,6 +410,15 @@ groups:
           description: >-
             Too many verdicts were wrong or are overdue, so they have stopped. `credimus record` says how many more answers
             end that. See whether the sensors have failed, and correct answers that were wrong.
+      - alert: CredimusAssetOverBound
+        expr: credimus_cause{cause="asset_over_bound"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "an asset in a topic of {{ $labels.instance }} is far over the bound"
+          description: >-
+            Its verdicts go on, since the bound is for the whole topic. `credimus record` names it. See whether its sensors have failed.
       - alert: CredimusAnswersOverdue
         expr: credimus_cause{cause="track_overdue"} == 1
         for: 10m
