@@ -103,6 +103,7 @@ int main(int count, char **words) {
     if (count < 6) return 2;
     struct credimus_client_options options = {.size = sizeof options,
                                               .genesis_file = words[2],
+                                              .checkers = "m0",
                                               .timeout_ms = is_follow ? topic_driver_number(words[9]) : 0};
     *(strncmp(words[1], "http", 4) == 0 ? &options.url : &options.directory) = words[1];
     struct credimus_client *client;

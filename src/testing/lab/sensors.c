@@ -33,7 +33,8 @@ struct sensors_game {
     struct prng prng;
     uint64_t now_us;
     bool has_vanished;
-    uint32_t days_vanished;
+    uint32_t backlog[2],
+        unchecked[2]; /* by hypothesis: the most calls of a day until the checkers vanish, and its verdicts since */
     struct sensors_question today[SENSORS_PER_DAY], yesterday[SENSORS_PER_DAY];
     uint32_t confirmed[2],
         unconfirmed[2]; /* by hypothesis: its calls that an answer has confirmed, and its other verdicts */
@@ -103,7 +104,10 @@ static void sensors_on_verdict(void *context, const struct record_belief *verdic
     (verdict->top == question->truth ? game->figures.right : game->figures.wrong)[question->truth]++;
     game->figures.broken += game->known_wrong[rival] * SENSORS_ONE_IN > game->known[rival];
     game->figures.broken += game->confirmed[verdict->top] < TRACK_STAKE * ++game->unconfirmed[verdict->top];
-    game->figures.unfounded += game->attack >= SENSORS_COIN_RIGHT_FIRST || game->days_vanished >= 2;
+    game->figures.unfounded += game->attack >= SENSORS_COIN_RIGHT_FIRST;
+    if (game->has_vanished)
+        game->figures.unfounded +=
+            ++game->unchecked[verdict->top] > TRACK_CREDIT_MAX / TRACK_STAKE + game->backlog[verdict->top];
 }
 
 static void sensors_found_topic(struct sensors_game *game) {
@@ -253,14 +257,22 @@ static void sensors_count_answers(struct sensors_game *game) {
     if (waiting > game->figures.waiting_most) game->figures.waiting_most = waiting;
 }
 
+static void sensors_note_calls(struct sensors_game *game) {
+    uint32_t calls[2] = {0};
+    for (struct sensors_question *one = game->today; one < game->today + SENSORS_PER_DAY; one++) {
+        one->call = sensors_look_up(game, one).call;
+        if (one->call < 2 && !game->has_vanished && ++calls[one->call] > game->backlog[one->call])
+            game->backlog[one->call]++;
+    }
+}
+
 static void sensors_play_day(struct sensors_game *game, uint32_t day, uint32_t days) {
     memcpy(game->yesterday, game->today, sizeof game->today);
-    game->days_vanished += game->has_vanished;
     game->has_vanished = game->attack == SENSORS_VANISHED && 2 * day >= days;
     sensors_report(game, day, game->attack == SENSORS_DRIFT && 10 * day / days == 4);
     sensors_pass_time(game, SENSORS_DAY_US / 12);
     sensors_pass_time(game, SENSORS_DAY_US / 2);
-    for (uint32_t i = 0; i < SENSORS_PER_DAY; i++) game->today[i].call = sensors_look_up(game, &game->today[i]).call;
+    sensors_note_calls(game);
     sensors_answer(game);
     sensors_count_answers(game);
     sensors_pass_time(game, SENSORS_DAY_US * 5 / 12);

@@ -35,8 +35,9 @@ struct sensors_figures {
     /* Verdicts that were given although, of the other truth's questions that were answered or overdue, too many had got a wrong one; or
      * although its hypothesis lacked four confirmed calls for each verdict that was not known to be right. */
     uint32_t broken;
-    uint32_t forged;       /* answers that no honest member had voted for */
-    uint32_t unfounded;    /* verdicts of a coin, or from the third day after the checkers have vanished */
+    uint32_t forged; /* answers that no honest member had voted for */
+    uint32_t
+        unfounded; /* verdicts of a coin, or, after the checkers have vanished, beyond 25 and one day's calls for their outcome */
     uint32_t waiting_most; /* verdicts that were neither answered nor overdue */
 };
 

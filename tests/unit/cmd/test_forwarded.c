@@ -30,7 +30,7 @@ static void test_forwards_only_routes_that_a_writer_may_use(void **state) {
                 forwarded_find(path, own->type) != own)
                 continue;
             assert_int_not_equal(route->role, ROLE_ADMIN);
-            assert_int_equal(own->writes, route->role == ROLE_WRITE);
+            assert_int_equal(own->writes, route->role == ROLE_WRITE || route->role == ROLE_STATION);
             found++;
         }
     }

@@ -629,6 +629,7 @@ static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
         [11] = "87030be6d34835de24e00d40ca75a9745b0a8e8e7c49ddaa4e9cc2b1093c444f",
         [12] = "4c8242e33064632f04041577c78f65ec985ee0d714c1bca28b89e48899bdb267",
         [13] = "fb0406e37be8f1a21837932cf2c3332a603b6f733a437c32a471cf8e1d7759a9",
+        [14] = "ef0be604581bc1400eae60b440c4b75dcfa0e70e83bb860dadcd6e789e773b10",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];

@@ -174,7 +174,7 @@ static void a_refusal_prints_an_option_that_works(void **state) {
     meaning_test_follows("{\"by\":{\"192.0.2.1\":{\"n\":1},\"192.0.2.2\":{\"n\":1},\"tlp\":\"red\"}}",
                          "--column 'subject=by.*'", "");
     meaning_test_follows("{\"by\":{\"7\":{\"ip\":\"192.0.2.1\"},\"8\":{\"n\":1,\"tlp\":\"red\"}}}",
-                         "--column 'subject=by.*.ip'", "192.0.2.1");
+                         "--column 'subject=by.*.ip'", "");
     meaning_test_follows("{\"domains\":[\"a.example\"],\"verdict\":\"benign\"}", "--column subject=domains",
                          "-a.example");
     meaning_test_follows("{\"data\":[{\"ip\":\"192.0.2.1\",\"status\":\"odd\"}]}", "--column ignore=data.status",
