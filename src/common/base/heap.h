@@ -37,6 +37,14 @@ HEAP_INLINE void heap_build(void *heap, size_t count, size_t size, heap_less *le
     }
 }
 
+/* Adds `element`, which lies outside the array, to a heap of `count`. The array has room for one more. */
+HEAP_INLINE void heap_push(void *heap, size_t count, size_t size, heap_less *less, const void *element) {
+    char *at = heap;
+    for (; count > 0 && less(at + (count - 1) / 2 * size, element); count = (count - 1) / 2)
+        memcpy(at + count * size, at + (count - 1) / 2 * size, size);
+    memcpy(at + count * size, element, size);
+}
+
 /* Moves the largest element to the last position; the count - 1 before it remain a heap. */
 HEAP_INLINE void heap_pop(void *heap, size_t count, size_t size, heap_less *less) {
     _Alignas(max_align_t) char moved[HEAP_ELEMENT_BYTES_MAX];

@@ -9,29 +9,50 @@ enum { BACKTEST_TELLING = 10 };
 /* Of the sensors that lack questions. */
 enum { BACKTEST_NAMED_MAX = 8 };
 
-static double backtest_percent(uint64_t part, uint64_t whole) { return 100.0 * (double)part / (double)whole; }
+/* What each report comes from. */
+static const char *backtest_source(const struct credimus_backtest_record *record) {
+    return record->period_s > 0 ? "station" : "sensor";
+}
+
+static void backtest_put_timing(struct prose *prose, const struct credimus_backtest_record *record) {
+    static const struct {
+        uint64_t seconds;
+        const char *name;
+    } units[] = {{86400, "day"}, {3600, "hour"}, {60, "minute"}, {1, "second"}};
+    const uint64_t after_s = record->answer_after_us / 1000000, every = record->terms.answer_every;
+    size_t unit = 0;
+    while (after_s % units[unit].seconds != 0) unit++;
+    if (every > 1)
+        prose_put(prose, " after every %ju %ss", every, record->period_s > 0 ? "period" : "question");
+    else if (after_s == 0 && !record->has_known_times)
+        prose_put(prose, " after every %s", record->period_s > 0 ? "period" : "question");
+    if (after_s > 0)
+        prose_put(prose, " that come %ju %s%s late", after_s / units[unit].seconds, units[unit].name,
+                  after_s == units[unit].seconds ? "" : "s");
+    if (record->has_known_times) prose_put(prose, " once they were known");
+}
 
 static void backtest_put_outcome(struct prose *prose, const struct credimus_backtest_record *record) {
     const struct credimus_backtest *terms = &record->terms;
-    const uint32_t liars = quorum_minority(terms->sensors);
-    prose_put(prose, "At 1 in %u, with answers after every ", terms->one_in);
-    prose_put(prose, terms->answer_every == 1 ? "question" : "%u questions", terms->answer_every);
+    const uint32_t borne = quorum_minority(terms->sensors);
+    prose_put(prose, "At 1 in %u, with answers", terms->one_in);
+    backtest_put_timing(prose, record);
     prose_put(prose, ", %ju of %ju questions would get a verdict. ", record->reasons[REASON_NONE],
               (uint64_t)terms->questions);
-    if (liars > 0)
-        prose_put(prose, "That allows for %u of the %u sensors to lie.\n", liars, terms->sensors);
+    if (borne > 0)
+        prose_put(prose, "That allows for %u of the %u %ss to lie.", borne, terms->sensors, backtest_source(record));
     else
-        prose_put(prose, "That allows for no liar, which would take 4 sensors.\n");
+        prose_put(prose, "That allows for no liar, which would take 4 %ss.", backtest_source(record));
+    if (record->liars > 0)
+        prose_put(prose, " Here %u %s %s.", record->liars, record->liars == 1 ? "lies" : "lie",
+                  record->is_ambush ? "whenever that wins a wrong verdict" : "on every question");
+    prose_put(prose, "\n");
 }
 
 static void backtest_put_hypothesis(struct prose *prose, const struct credimus_backtest_record *record,
                                     struct slice name, uint32_t h) {
     const struct track_counts *of = &record->track.record.of[h];
     prose_put(prose, "%.*s: ", PROSE_SLICE(name));
-    if (of->answered > 0)
-        prose_put(prose, "%.1f %% right, %.1f %% wrong and %.1f %% undecided. ",
-                  backtest_percent(of->right, of->answered), backtest_percent(of->wrong, of->answered),
-                  backtest_percent(of->answered - of->right - of->wrong, of->answered));
     if (record->first_verdicts[h] > 0)
         prose_put(prose, "Its first verdict is on question %ju.", record->first_verdicts[h]);
     else if (of->answered < TRACK_CREDIT_NEEDED)
@@ -46,12 +67,15 @@ static void backtest_put_hypothesis(struct prose *prose, const struct credimus_b
 
 static void backtest_put_silent(struct prose *prose, const struct credimus_backtest_record *record,
                                 const struct track_view *view) {
+    const char *opening = record->period_s > 0 ? "Questions on which a station has no reading: "
+                                               : "Questions without a report count as silence: ";
     uint32_t named = 0;
     for (uint32_t m = 0; m < view->places; m++)
         if (record->silences[m] > 0 && named++ < BACKTEST_NAMED_MAX)
-            prose_put(prose, "%s%.*s on %ju", named == 1 ? "Questions without a report count as silence: " : ", ",
-                      PROSE_SLICE(view->members[m]), record->silences[m]);
-    if (named > BACKTEST_NAMED_MAX) prose_put(prose, ", and %u more sensors", named - BACKTEST_NAMED_MAX);
+            prose_put(prose, "%s%.*s on %ju", named == 1 ? opening : ", ", PROSE_SLICE(view->members[m]),
+                      record->silences[m]);
+    if (named > BACKTEST_NAMED_MAX)
+        prose_put(prose, ", and %u more %ss", named - BACKTEST_NAMED_MAX, backtest_source(record));
     if (named > 0) prose_put(prose, ".\n");
 }
 
@@ -91,9 +115,8 @@ static void backtest_put_remedy(struct prose *prose, const struct credimus_backt
                   TRACK_STAKE);
 }
 
-void backtest_put_remarks(struct prose *prose, const struct credimus_backtest_record *record,
-                          const struct track_view *view) {
-    backtest_put_outcome(prose, record);
+static void backtest_put_details(struct prose *prose, const struct credimus_backtest_record *record,
+                                 const struct track_view *view) {
     for (uint32_t h = 0; h < record->terms.hypotheses; h++)
         backtest_put_hypothesis(prose, record, view->hypotheses[h], h);
     for (enum track_reason reason = REASON_NO_QUORUM; reason < TRACK_REASONS; reason++) {
@@ -107,19 +130,30 @@ void backtest_put_remarks(struct prose *prose, const struct credimus_backtest_re
     if (record->unanswered + record->unknown > 0)
         prose_put(
             prose,
-            "Of the due answers, %ju are missing and so overdue, and %ju are unknown. A verdict on such a question counts as wrong under each rival.\n",
-            record->unanswered, record->unknown);
+            "Of the due answers, %ju are missing and so overdue, and %ju are unknown. A verdict on such a question counts as wrong under each rival.%s\n",
+            record->unanswered, record->unknown,
+            record->period_s > 0 && record->unanswered > 0
+                ? " If the logger or the reference was down then, add --gaps outage."
+                : "");
     if (record->outages > 0)
-        prose_put(prose, "Of the due answers, %ju are outages. Those cost credit, and don't count as wrong.\n",
+        prose_put(prose, "Of the due answers, %ju are outages. Those cost credit, and do not count as wrong.\n",
                   record->outages);
 }
 
+void backtest_put_remarks(struct prose *prose, const struct credimus_backtest_record *record,
+                          const struct track_view *view) {
+    backtest_put_outcome(prose, record);
+    backtest_put_details(prose, record, view);
+}
+
 /* Only for the text, since the report and the JSON have them in a table. */
-static void backtest_put_reputations(struct prose *prose, const struct track_view *view) {
+static void backtest_put_reputations(struct prose *prose, const struct credimus_backtest_record *record,
+                                     const struct track_view *view) {
     for (uint32_t m = 0; m < view->places; m++)
         prose_put(prose, "%s%.*s %.2f", m == 0 ? "Reputations at the end, from 0 to 1: " : ", ",
                   PROSE_SLICE(view->members[m]), (double)view->track->reputations[m] / TRACK_REPUTATION_ONE);
-    prose_put(prose, ". A low one means that the evidence of that sensor is hardly used, and proves no fault.\n");
+    prose_put(prose, ". A low one means that the evidence of that %s is hardly used, and proves no fault.\n",
+              backtest_source(record));
 }
 
 static bool backtest_take_names(const char *const *names, uint32_t count, size_t bytes_max, struct slice *ret_names) {
@@ -146,13 +180,17 @@ int credimus_backtest_describe(const struct credimus_backtest_record *record, co
     const struct track_view view = backtest_view(record, hypothesis_names, sensor_names);
     const struct track_words words = {&record->track.record, hypothesis_names, record->terms.one_in,
                                       .check_one_in = record->terms.check_one_in};
-    backtest_put_remarks(&plain, record, &view);
     if (is_html) {
+        backtest_put_remarks(&plain, record, &view);
+        backtest_put_findings(&plain, record, &view);
         track_report_put_html(&whole, &(struct track_report){view, .check_one_in = words.check_one_in,
                                                              .remarks = writer_slice(&plain.writer)});
     } else {
-        writer_put(&whole.writer, remarks, plain.writer.bytes);
-        backtest_put_reputations(&whole, &view);
+        backtest_put_outcome(&whole, record);
+        backtest_put_tables(&whole, record, &view);
+        prose_put(&whole, "\n");
+        backtest_put_details(&whole, record, &view);
+        backtest_put_reputations(&whole, record, &view);
         track_words_put(&whole.writer, &words, "");
     }
     writer_put_u8(&whole.writer, 0);

@@ -151,6 +151,23 @@ static void track_html_put_summary(const struct track_html *html) {
     track_html_put_lines(prose, html->report->remarks, false);
 }
 
+static void track_html_put_outcomes(const struct track_html *html) {
+    struct prose *prose = html->prose;
+    prose_put(
+        prose,
+        "<h2>By outcome</h2><p>Verdicts are those that named the outcome. Cases are the answered questions of which it was true: "
+        "found by a right verdict, missed by a wrong one, or left undecided.</p>\n<table><thead><tr><th>outcome");
+    for (size_t i = 0; i < OUTCOME_COLUMNS; i++) prose_put(prose, "<th>%s", outcome_headings[i]);
+    prose_put(prose, "<tbody>\n");
+    for (uint32_t h = 0; h < html->track->record.hypotheses_count; h++) {
+        uint64_t counts[OUTCOME_COLUMNS];
+        outcome_counts_of(&html->track->record, h, counts);
+        prose_put(prose, "<tr><th><bdi>%.*s</bdi>", PROSE_SLICE(html->words.hypotheses[h]));
+        for (size_t i = 0; i < OUTCOME_COLUMNS; i++) prose_put(prose, "<td>%ju", counts[i]);
+    }
+    prose_put(prose, "</table>\n");
+}
+
 static void track_html_put_promise(const struct track_html *html) {
     char text[TRACK_WORDS_BYTES_MAX];
     struct writer writer = writer_of(text, sizeof text);
@@ -233,6 +250,7 @@ void track_report_put_html(struct prose *prose, const struct track_report *repor
         prose_put(prose, " &middot; %s", rfc3339_put(report->view.now_us, RFC3339_SECONDS, time));
     prose_put(prose, "</p>\n");
     track_html_put_summary(&html);
+    track_html_put_outcomes(&html);
     track_html_put_promise(&html);
     for (uint32_t h = 0; h < track->record.hypotheses_count; h++) track_html_put_hypothesis(&html, h);
     track_html_put_reputations(&html);

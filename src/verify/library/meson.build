@@ -10,7 +10,7 @@ library_dep = declare_dependency(link_with: library_lib, include_directories: wi
 library_map = meson.current_source_dir() / 'credimus.map'
 libcredimus_recipe = {
   'objects': [library_lib.extract_all_objects(recursive: false), arrays_lib.extract_all_objects(recursive: false),
-    figures_lib.extract_all_objects(recursive: false)],
+    learning_lib.extract_all_objects(recursive: false), figures_lib.extract_all_objects(recursive: false)],
   'sources': files('check.c'),
   'dependencies': [verifier_dep, conformal_dep, wording_dep],
   'link_args': ['-Wl,--version-script=' + library_map, '-Wl,--exclude-libs,ALL'],
@@ -24,7 +24,8 @@ libcredimus = shared_library('credimus', kwargs: libcredimus_recipe, version: me
 
 # One object with everything that the public functions reach and nothing else, its inner names made local: an archive can't
 # hide them in another way.
-libcredimus_whole = static_library('credimus_whole', library_sources, arrays_sources, figures_sources, 'check.c', c_args: version_argument,
+libcredimus_whole = static_library('credimus_whole', library_sources, arrays_sources, learning_sources, figures_sources,
+  'check.c', c_args: [version_argument, learning_arguments],
   include_directories: wing_includes,
   dependencies: [verifier_dep, belief_dep])
 libcredimus_static = custom_target('libcredimus.a',
@@ -38,7 +39,8 @@ install_headers('../../../include/credimus/decide.h', '../../../include/credimus
   '../../../include/credimus/arrays.h', '../../../include/credimus/spot_check.h', '../../../include/credimus/spot_report.h',
   '../../../include/credimus/answers.h',
   '../../../include/credimus/group_check.h', '../../../include/credimus/report.h', '../../../include/credimus/track.h',
-  '../../../include/credimus/backtest.h', '../../../include/credimus/rely.h', '../../../include/credimus/verify.h', subdir: 'credimus')
+  '../../../include/credimus/backtest.h', '../../../include/credimus/station.h', '../../../include/credimus/dataset.h',
+  '../../../include/credimus/rely.h', '../../../include/credimus/verify.h', subdir: 'credimus')
 import('pkgconfig').generate(libcredimus,
   name: 'credimus', filebase: 'credimus',
   description: 'Check verdicts of a Credimus group offline; build and sign evidence',
