@@ -16,6 +16,8 @@ fuzz_targets = {
   'fuzz_chunk': {'sources': [], 'dependencies': [index_dep]},
   'fuzz_claim': {'sources': ['../tests/unit/wire/sample.c'], 'dependencies': [verifier_dep]},
   'fuzz_cover': {'sources': ['../tests/unit/wire/cover_oracle.c'], 'dependencies': [wire_dep, subject_dep]},
+  'fuzz_datalog': {'sources': [], 'dependencies': [readings_dep]},
+  'fuzz_station': {'sources': [], 'dependencies': [learning_dep]},
   'fuzz_delta': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_docket': {'sources': [], 'dependencies': [verifier_dep]},
   'fuzz_ed25519': {'sources': [], 'dependencies': [crypto_dep]},

@@ -1,8 +1,6 @@
 """Turns a sensor's readings into log-likelihoods, and tests them on days that were held out.
 
 A question's promise holds only for true likelihoods, and a model that fits well can still be far too sure of itself.
-
-With --fit-days, it writes a file for `credimus backtest` and `credimus import` instead.
 """
 
 import argparse
@@ -13,7 +11,6 @@ import math
 import sys
 from collections import defaultdict
 from dataclasses import dataclass, field
-from os.path import realpath
 from statistics import NormalDist, StatisticsError, linear_regression
 
 ONE_IN = 99
@@ -27,7 +24,6 @@ class Question:
     """One sensor's readings on a question whose answer is known."""
 
     day: str
-    subject: str
     truth: str
     readings: list[float] = field(default_factory=list)
 
@@ -51,7 +47,7 @@ def read(path: str) -> list[Question]:
             if missing := [name for name in COLUMNS if not row[name]]:
                 raise ValueError(f"line {rows.line_num} has no {missing[0]}")
             day, name, truth, reading = (row[column] for column in COLUMNS)
-            question = questions.setdefault((day, name), Question(day, f"{day}/{name}", truth))
+            question = questions.setdefault((day, name), Question(day, truth))
             question.readings.append(number(reading, rows.line_num))
     return list(questions.values())
 
@@ -134,40 +130,13 @@ def print_tests(questions: list[Question]) -> None:
         print(f"{recipe}: sure and wrong {wrong:.1%}, sure and right {right:.1%}: {outcome}")
 
 
-def write_later(questions: list[Question], fit_days: int, answers: str | None) -> None:
-    """Fits the first days and prints only the later questions, since a model flatters those that it was fitted to."""
-    days = list(dict.fromkeys(question.day for question in questions))
-    if not 0 < fit_days < len(days):
-        sys.exit(f"--fit-days takes at least 1, and must leave some of the file's {len(days)} days")
-    early = set(days[:fit_days])
-    sensor = Sensor([question for question in questions if question.day in early])
-    later = [question for question in questions if question.day not in early]
-    if missing := {question.truth for question in later} - sensor.hypotheses.keys():
-        sys.exit(f"{min(missing)} is never true in the days to fit; give more --fit-days")
-    rows = [["subject", *(f"loglik_{name}" for name in sensor.hypotheses)]]
-    for question in later:
-        reports = sensor.reports(question.readings)
-        rows.append([question.subject, *(f"{sum(one[name] for one in reports):.3f}" for name in sensor.hypotheses)])
-    if answers is not None:
-        with open(answers, "w", newline="", encoding="utf-8") as file:
-            truths = [(question.subject, question.truth) for question in later]
-            csv.writer(file, lineterminator="\n").writerows([("subject", "truth"), *truths])
-    csv.writer(sys.stdout, lineterminator="\n").writerows(rows)
-
-
 def main() -> None:
     """Runs the command, and turns what is wrong with a file into a message."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("readings", help=f"a CSV file in the order of time, with the columns {', '.join(COLUMNS)}")
-    parser.add_argument("--fit-days", type=int, metavar="N", help="fit N days, and print the later log-likelihoods")
-    parser.add_argument("--write-answers", metavar="FILE", help="with --fit-days, also write the later truths")
     given = parser.parse_args()
-    answers = given.write_answers
-    if answers is not None and (given.fit_days is None or realpath(answers) == realpath(given.readings)):
-        parser.error("--write-answers takes --fit-days, and another file than the readings")
     try:
-        questions = read(given.readings)
-        print_tests(questions) if given.fit_days is None else write_later(questions, given.fit_days, answers)
+        print_tests(read(given.readings))
     except OSError as error:
         sys.exit(str(error))
     except StatisticsError:

@@ -107,6 +107,7 @@ extern const struct command command_cometbft_start;
 extern const struct command command_ask;
 extern const struct command command_tell;
 extern const struct command command_answer;
+extern const struct command command_station;
 extern const struct command command_record;
 extern const struct command command_vote;
 extern const struct command command_gate;

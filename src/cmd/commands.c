@@ -52,6 +52,7 @@ const struct command *const commands[] = {
     &command_vote,
     &command_gate,
     &command_series,
+    &command_station,
     &command_answer,
     &command_record,
     /* founding and changing a group */

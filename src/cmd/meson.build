@@ -38,6 +38,9 @@ cmd_library_sources = files(
   'ask/ask.c', 'ask/close.c', 'ask/dissent_table.c', 'ask/family.c', 'ask/members.c', 'ask/number_view.c', 'ask/promise_view.c', 'ask/questions.c',
   'ask/answer.c', 'ask/record.c', 'ask/record_view.c', 'ask/titles.c',
   'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/terms_view.c', 'ask/undecided.c',
+  # Raw readings, and answers by time.
+  'sensors/answer_log.c', 'sensors/answer_wait.c', 'sensors/backtest_assets.c',
+  'sensors/backtest_readings.c', 'sensors/datalog_options.c', 'sensors/station.c', 'sensors/station_feed.c',
   # Vote on topics, and look subjects up.
   'rounds/ballots.c', 'rounds/case_view.c', 'rounds/gate.c', 'rounds/round_view.c', 'rounds/series.c', 'rounds/vote.c',
   'lists/inquiry.c', 'lists/inquiry_view.c', 'lists/jail_bans.c', 'lists/this_host.c', 'lists/unapplied.c', 'lists/wall_view.c',
@@ -59,7 +62,7 @@ cmd_library_sources = files(
   # Follow a list.
   'follow/address_outlets.c', 'follow/allow_watch.c', 'follow/file_outlet.c', 'follow/follow.c', 'follow/hook.c',
   # Measure a jury's judges.
-  'ask/backtest.c', 'ask/record_assets.c', 'ask/record_report.c',
+  'ask/backtest.c', 'ask/backtest_output.c', 'ask/record_assets.c', 'ask/record_report.c',
   'fit/fit.c', 'fit/fit_json.c', 'fit/fit_odds.c', 'fit/fit_odds_view.c', 'fit/fit_view.c', 'fit/fit_warnings.c',
   # Decide a batch of cases by a checked sample.
   'spot/spot_check.c', 'spot/spot_options.c', 'spot/spot_session.c',
@@ -97,7 +100,7 @@ sensor_files = custom_target('sensor_files', output: 'sensor_files.c', input: se
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
 cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, recovery_dep, node_dep, jansson, curl, libuv,
-  transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, figures_dep, sqlite, libcrypto]
+  transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, figures_dep, station_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, checker_files, model_files, sensor_files, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument, override_options: file_by_file + seldom_run)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

@@ -23,6 +23,7 @@ foreach name, arguments : {
   'api': [],
   'awaited': [],
   'backtest': [],
+  'readings': [],
   'index': [],
   'index_upkeep': [],
   'jury_care': [],
@@ -241,6 +242,12 @@ test('cluster real models', python, args: [files('test_models.py'), 'real'], env
   depends: credimus)
 test('cluster backtest streams', python, args: [files('test_backtest.py'), 'streams'], env: cluster_environment, suite: 'cluster',
   depends: credimus)
+test('cluster readings public', python, args: [files('test_readings.py'), 'public'], env: cluster_environment, suite: 'cluster',
+  depends: credimus)
+foreach part : ['office', 'liars', 'files', 'answers', 'live']
+  test('cluster station ' + part, python, args: [files('test_station.py'), part], env: memory_environment,
+    suite: ['cluster'] + (part == 'liars' ? ['main'] : []), depends: credimus)
+endforeach
 test('cluster fit llmbar', python, args: [files('test_fit.py'), 'llmbar'], env: cluster_environment, suite: 'cluster',
   depends: credimus)
 

@@ -380,7 +380,7 @@ def names_stay_text(folder: Path) -> None:
     assert html.count('over time">') == 2 and "<script" not in html and "http" not in html
 
 
-def single_readings_lead_to_a_backtest(folder: Path) -> None:
+def single_readings_are_tested(folder: Path) -> None:
     def script(*arguments: str, expect: int = 0) -> str:
         line = [sys.executable, str(OFFICE.parent / "likelihoods" / "likelihoods.py"), *arguments]
         done = subprocess.run(line, capture_output=True, text=True, timeout=300, cwd=folder)
@@ -390,17 +390,9 @@ def single_readings_lead_to_a_backtest(folder: Path) -> None:
     dice, heading = random.Random(1), "day,question,truth,reading"
     rows = [(i // 100, i % 100, "ab"[i % 2], dice.gauss(9 * (i % 2), 1)) for i in range(600)]
     table(folder / "raw.csv", heading, rows)
-    assert script("raw.csv").endswith("passes\n") and "--fit-days" in script("--help")
-    (folder / "s.csv").write_text(written := script("raw.csv", "--fit-days", "2", "--write-answers", "truth.csv"))
-    verdicts, record = result(folder, "s.csv")
-    assert (verdicts[0]["subject"], record["questions"], record["decided"]) == ("2/0", 400, 200), record
-    assert "must leave some" in script("raw.csv", "--fit-days", "6", expect=1)
-    assert "another file" in script("raw.csv", "--fit-days", "2", "--write-answers", "./raw.csv", expect=2)
+    assert script("raw.csv").endswith("passes\n")
+    table(folder / "s.csv", "subject,truth", [(0, "a")])
     assert "none.csv" in script("none.csv", expect=1) and 'no column "day"' in script("s.csv", expect=1)
-
-    # No later truth reaches the model.
-    table(folder / "raw.csv", heading, rows[:200] + [(day, name, "a", x) for day, name, _, x in rows[200:]])
-    assert script("raw.csv", "--fit-days", "2") == written
     for cells, why in ((["x"], "line 2 is not a number"), (["nan"], "not a number"), ([], "line 2 has no reading")):
         table(folder / "raw.csv", heading, [(0, 0, "a", *cells)])
         assert why in script("raw.csv", expect=1)
@@ -443,7 +435,7 @@ TESTS = [
     an_inverted_sensor_shows_in_its_reputation,
     no_output_replaces_an_input,
     names_stay_text,
-    single_readings_lead_to_a_backtest,
+    single_readings_are_tested,
 ]
 
 if __name__ == "__main__":

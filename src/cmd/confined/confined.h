@@ -31,8 +31,9 @@ enum confined_kind {
     CONFINED_ANSWER,
     CONFINED_PROGRESS,
     /* From the child again. */
-    CONFINED_LAYOUTS, /* the whole of the file of layouts */
-    CONFINED_MARKING, /* output_mark's arguments, a byte each */
+    CONFINED_LAYOUTS,  /* the whole of the file of layouts */
+    CONFINED_MARKING,  /* output_mark's arguments, a byte each */
+    CONFINED_READINGS, /* cmd/sensors/station_feed.h */
 };
 
 /* Parent and child fill it alike, from the command line. */

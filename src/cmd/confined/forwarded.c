@@ -28,6 +28,7 @@ const struct forwarded_route forwarded_routes[] = {
 const struct forwarded_route forwarded_answer_routes[] = {
     {"/v1/topics/*", "", false},
     {"/v1/topics/*/due", "", false},
+    {"/v1/topics/*/cases", "", false},
     {"/v1/topics/*/answers", FORWARDED_LINES, true},
     {0},
 };

@@ -24,7 +24,6 @@ enum {
     /* After so long without a look at the pipe, nobody knows when its lines came. */
     PIPE_STALE_US = 5000000,
     PIPE_READ_BYTES = 65536,
-    PIPE_LINE_BYTES_MAX = 1 << 20,
     PIPE_HEAD_LINES_MAX = 100,
     /* While the member is away: about a day of one reading a second. */
     PIPE_WAITING_BYTES_MAX = 16 << 20,
@@ -36,8 +35,7 @@ static uint64_t pipe_clock_us(clockid_t clock) {
     return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }
 
-/* Appends what comes within the time. STATUS_NOT_FOUND at the end of the pipe. */
-static enum status pipe_read(struct importer *importer, struct input *input, int timeout_ms) {
+enum status pipe_read(struct importer *importer, struct input *input, int timeout_ms) {
     if (poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, timeout_ms) <= 0) return STATUS_OK;
     input->text = realloc(input->text, input->bytes + PIPE_READ_BYTES);
     CHECK(input->text != NULL);

@@ -7,6 +7,11 @@
 #include "import/input.h"
 #include "import/submit/deliver.h"
 
+enum { PIPE_LINE_BYTES_MAX = 1 << 20 };
+
+/* Appends what standard input brings within the time. STATUS_NOT_FOUND at the end of the pipe, and then there is room for a line's end. */
+enum status pipe_read(struct importer *importer, struct input *input, int timeout_ms);
+
 /* Reads standard input. If it is a pipe that is still open a moment after its first line, and what it has brought can be
  * read by lines, returns with that much and sets `ret_is_open`. Otherwise it does as input_load does. */
 enum status pipe_load(struct importer *importer, struct input *ret_input, bool *ret_is_open);

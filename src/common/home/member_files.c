@@ -65,6 +65,7 @@ const struct member_file member_files[] = {
     {"ledger.db?*", DERIVED, FORM_PART, NULL, NULL},
     {"index.db*", DERIVED, FORM_ANY, NULL, NULL},
     {"history.db*", DERIVED, FORM_ANY, NULL, NULL},
+    {"station-*.db", FILE_LOCAL, FORM_ANY, NULL, NULL},
     {"witness", DERIVED, FORM_ANY, NULL, NULL},
     {"served", FILE_LOCAL, FORM_ANY, NULL, NULL},
     {"started", MARK, FORM_ANY, NULL, NULL},

@@ -122,7 +122,7 @@ const struct route routes[] = {
         .is_volatile = true, .arguments = {{"after", &answer_lists_after, NULL}, {"limit", &dockets_limit, "1000000"}, {"wait", &verdicts_wait, "false"},
                                            {"subjects", &answer_lists_subjects, "true"}, {"since", &answer_lists_since, NULL}, ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/topics/{topic}/due", ROLE_READ, .scope = SCOPE_TOPIC, .handle = due_handle, .keys = {key_topic}, .is_volatile = true,
-        .arguments = {ROUTE_PAGED("1000")}},
+        .arguments = {ROUTE_PAGED("1000"), {"all", &due_all, "false"}}},
     {"GET", "/v1/topics/{topic}/assets", ROLE_READ, .scope = SCOPE_TOPIC, .handle = asset_reads_handle, .keys = {key_topic}, .is_volatile = true,
         .arguments = {{"after", &rounds_after, NULL}, {"limit", &argument_limit, "1000"}}},
     {"GET", "/v1/topics/{topic}/record", ROLE_READ, .scope = SCOPE_TOPIC, .handle = records_handle, .keys = {key_topic}, .is_volatile = true},

@@ -47,6 +47,19 @@ static struct slice answering_subject(const struct answering *answering, const s
     return slice_of(answering->texts.data + row->at, row->subject_bytes);
 }
 
+struct slice answering_subject_at(const struct answering *answering, size_t row) {
+    return answering_subject(answering, &answering->rows[row]);
+}
+
+struct slice answering_truth_at(const struct answering *answering, size_t row) {
+    const struct answering_row *own = &answering->rows[row];
+    return slice_of(own->is_unknown ? NULL : answering->texts.data + own->at + own->subject_bytes, own->truth_bytes);
+}
+
+void answering_copy(struct answering *answering, const struct answering *from, size_t row) {
+    answering_add(answering, from->rows[row].line, answering_subject_at(from, row), answering_truth_at(from, row));
+}
+
 /* The order. */
 
 enum status answering_each_due(struct importer *importer, const char *topic,
@@ -112,30 +125,50 @@ static void answering_put_piece(struct text *body, const struct answering *answe
         text_put_text(body, row > answering->rows + from ? ",{\"subject\":" : "{\"subject\":");
         text_put_string(body, answering_subject(answering, row));
         text_put_text(body, row->is_unknown ? ",\"truth\":null" : ",\"truth\":");
-        if (!row->is_unknown)
-            text_put_string(body, slice_of(answering->texts.data + row->at + row->subject_bytes, row->truth_bytes));
+        if (!row->is_unknown) text_put_string(body, answering_truth_at(answering, (size_t)(row - answering->rows)));
         text_put_text(body, "}");
     }
     text_put_text(body, "]}");
     CHECK(!body->failed);
 }
 
-static void answering_count(struct answering *answering, size_t from, size_t to, const json_t *reply) {
+void answering_add_outcome(struct answering *answering, const json_t *outcome) {
     static const char *const totals[] = {"accepted", "repeated", "not_due", "calls", "contradicted"};
-    json_t *outcome = answering->outcome, *refused = json_object_get(reply, "refused");
+    if (answering->outcome == NULL)
+        answering->outcome = json_pack("{s:[], s:s, s:b}", "refused", "ack", answering->ack, "reached", true);
+    json_t *own = answering->outcome, *refused = json_object_get(outcome, "refused");
     for (size_t i = 0; i < sizeof totals / sizeof *totals; i++)
-        MUST(json_object_set_new(outcome, totals[i],
-                                 json_integer(reply_whole(outcome, totals[i]) + reply_whole(reply, totals[i]))));
+        MUST(json_object_set_new(own, totals[i],
+                                 json_integer(reply_whole(own, totals[i]) + reply_whole(outcome, totals[i]))));
+    if (json_is_array(refused)) MUST(json_array_extend(json_object_get(own, "refused"), refused));
+    if (json_is_false(json_object_get(outcome, "reached"))) MUST(json_object_set_new(own, "reached", json_false()));
+}
+
+size_t answering_drop_unsealed(struct answering *answering) {
+    json_t *refused = json_object_get(answering->outcome, "refused"), *kept = json_array();
+    for (size_t i = 0; i < json_array_size(refused); i++) {
+        const char *error = reply_text(json_array_get(refused, i), "error", "");
+        if (strcmp(error, status_name(STATUS_NOT_SEALED)) != 0 &&
+            strcmp(error, status_name(STATUS_UNKNOWN_QUESTION)) != 0)
+            MUST(json_array_append(kept, json_array_get(refused, i)));
+    }
+    const size_t dropped = json_array_size(refused) - json_array_size(kept);
+    MUST(json_object_set_new(answering->outcome, "refused", kept));
+    return dropped;
+}
+
+static void answering_count(struct answering *answering, size_t from, size_t to, const json_t *reply) {
+    json_t *refused = json_object_get(reply, "refused");
     for (size_t i = 0; i < json_array_size(refused); i++) {
         json_t *row = json_array_get(refused, i);
         const size_t index = (size_t)reply_whole(row, "index");
         (void)json_object_del(row, "index");
         if (index < to - from && answering->rows[from + index].line > 0)
             (void)json_object_set_new(row, "line", json_integer((json_int_t)answering->rows[from + index].line));
-        MUST(json_array_append(json_object_get(outcome, "refused"), row));
     }
+    answering_add_outcome(answering, reply);
     if (!answering->is_dry_run && !evidence_ack_reached(reply_text(reply, "ack", "local"), answering->ack))
-        MUST(json_object_set_new(outcome, "reached", json_false()));
+        MUST(json_object_set_new(answering->outcome, "reached", json_false()));
 }
 
 /* Once the group has stood still, the rest is only stored. */
@@ -163,7 +196,8 @@ static enum status answering_send_piece(struct answering *answering, size_t from
 
 enum status answering_send(struct answering *answering) {
     json_decref(answering->outcome);
-    answering->outcome = json_pack("{s:[], s:s, s:b}", "refused", "ack", answering->ack, "reached", true);
+    answering->outcome = NULL;
+    answering_add_outcome(answering, NULL);
     if (answering->count > ANSWERING_ROWS && !answering->is_sorted) TRY(answering_sort(answering));
     answering->is_sorted = true;
     for (size_t from = 0, to; from < answering->count; from = to) {

@@ -26,6 +26,15 @@ struct answering {
 void answering_add(struct answering *answering, uint64_t line, struct slice subject, struct slice truth);
 /* It can be called again, as after a dry run. Refused rows are no failure. After a failure, `outcome` has what was sent before. */
 enum status answering_send(struct answering *answering) MUST_USE;
+/* Adds another sending's totals and refused rows to the outcome. NULL only makes sure that there is one. */
+void answering_add_outcome(struct answering *answering, const json_t *outcome);
+/* Takes the rows whose questions have not begun or been sealed out of the outcome's refused ones, and counts them. */
+size_t answering_drop_unsealed(struct answering *answering);
+
+struct slice answering_subject_at(const struct answering *answering, size_t row);
+/* NULL data if it will never be known. */
+struct slice answering_truth_at(const struct answering *answering, size_t row);
+void answering_copy(struct answering *answering, const struct answering *from, size_t row);
 void answering_free(struct answering *answering);
 
 /* Visits a topic's due questions as the API has them, in the order of sealing. */

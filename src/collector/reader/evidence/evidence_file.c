@@ -317,8 +317,8 @@ static enum status evidence_read_json(struct evidence_file *file, struct slice t
     const struct logs_answers answers = {file->terms.hypotheses, reading->guide,
                                          takes_answers && evidence_names_controls(reading),
                                          layouts_are_pinned(reading->layouts) || file->upload == NULL};
-    struct logs_reader reader = {evidence_take_row, file, reading->now_us, ret_blame,
-                                 takes_answers ? &answers : NULL};
+    struct logs_reader reader = {
+        evidence_take_row, file, reading->now_us, ret_blame, takes_answers ? &answers : NULL, false};
     if (!layouts_are_pinned(file->reading->layouts)) file->row.anchor = evidence_anchor(file->reading->guide);
     const struct slice anchor = file->row.anchor;
     file->is_table = false;
@@ -393,22 +393,11 @@ static enum status evidence_open_table(struct evidence_file *file, char *text, s
     return STATUS_OK;
 }
 
-/* The user's zone goes before the header's. */
 static enum status evidence_take_zone(struct evidence_file *file, struct blame *ret_blame) {
     const struct named_row *record = &file->record;
     struct moment_style *times = &file->timing.times;
-    for (uint32_t i = 0; i < record->count && !times->is_zoned; i++) {
-        char name[NAMES_ONE_BYTES + 1];
-        struct slice zone = logger_zone(record->columns[i].name), rest = zone;
-        if (file->row.roles[i] != COLUMN_TIME || zone.bytes == 0) continue;
-        (void)snprintf(name, sizeof name, "%.*s", (int)num_min_size(zone.bytes, NAMES_ONE_BYTES),
-                       (const char *)zone.data);
-        if (!(scan_prefix(&rest, "GMT") || scan_prefix(&rest, "UTC")) || !moment_set_zone(times, name))
-            return blame_line(
-                ret_blame, record->line, STATUS_BAD_VALUE,
-                "the zone \"%s\" is ambiguous; give it, as in --timezone -05:00 or --timezone America/New_York",
-                name);
-    }
+    for (uint32_t i = 0; i < record->count; i++)
+        if (file->row.roles[i] == COLUMN_TIME) TRY(logger_take_zone(record, i, times, ret_blame));
     file->reading->notes.lacks_zone = record->form != NULL && !times->is_zoned;
     return STATUS_OK;
 }
@@ -504,7 +493,7 @@ static enum status evidence_advise_separator(struct slice text, enum status stat
 
 static enum status evidence_read_text(struct evidence_file *file, char *text, size_t bytes, struct blame *ret_blame) {
     struct sheet sheet = {0};
-    struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame, NULL};
+    struct logs_reader reader = {evidence_take_row, file, file->reading->now_us, ret_blame, NULL, false};
     bool is_numbered = scan_only(evidence_anchor(file->reading->guide), SCAN_DIGITS) ||
                        (layouts_are_pinned(file->reading->layouts) &&
                         layout_find_start(file->reading, slice_of(text, bytes)).separator != 0);

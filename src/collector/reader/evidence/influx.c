@@ -136,7 +136,7 @@ enum status logs_read_lines(struct slice text, struct logs_reader reader) {
     CHECK(influx != NULL);
     influx->reader = reader;
     enum status status = STATUS_OK;
-    bool is_first = true;
+    bool is_first = !reader.is_known;
     while (text.bytes > 0 && status == STATUS_OK) {
         struct slice line = scan_line(&text);
         influx->line++;

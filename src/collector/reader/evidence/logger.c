@@ -7,6 +7,9 @@
  */
 #include "reader/evidence/logs.h"
 
+#include <stdio.h>
+
+#include "base/num.h"
 #include "reader/field/meaning.h"
 #include "reader/field/unit.h"
 #include "text/scan.h"
@@ -23,6 +26,19 @@ struct slice logger_zone(struct slice name) {
     bool is_abbreviation =
         zone.bytes > 2 && scan_only(zone, "ABCDEFGHIJKLMNOPQRSTUVWXYZ/") && zone.data[zone.bytes - 1] == 'T';
     return is_offset || is_abbreviation ? zone : slice_of_text("");
+}
+
+enum status logger_take_zone(const struct named_row *record, uint32_t column, struct moment_style *times,
+                             struct blame *ret_blame) {
+    char name[NAMES_ONE_BYTES + 1];
+    struct slice zone = logger_zone(record->columns[column].name), rest = zone;
+    if (times->is_zoned || zone.bytes == 0) return STATUS_OK;
+    (void)snprintf(name, sizeof name, "%.*s", (int)num_min_size(zone.bytes, NAMES_ONE_BYTES),
+                   (const char *)zone.data);
+    if ((scan_prefix(&rest, "GMT") || scan_prefix(&rest, "UTC")) && moment_set_zone(times, name)) return STATUS_OK;
+    return blame_line(ret_blame, record->line, STATUS_BAD_VALUE,
+                      "the zone \"%s\" is ambiguous; give it, as in --timezone -05:00 or --timezone America/New_York",
+                      name);
 }
 
 struct slice logger_bare_name(struct slice name) {

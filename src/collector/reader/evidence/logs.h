@@ -27,6 +27,7 @@ struct logs_reader {
     uint64_t now_us; /* for relative times */
     struct blame *blame;
     const struct logs_answers *answers; /* NULL unless the file holds answers */
+    bool is_known;                      /* to logs_read_lines: the text goes on from lines in its format */
 };
 
 /* JSON of promptfoo, inspect_ai and Label Studio. Rows have line 0. */
@@ -47,6 +48,9 @@ void logger_take_columns(struct slice text, struct sheet *sheet, struct named_ro
 bool logger_take_units(struct named_row *record);
 /* The zone in a column's name such as "Date Time, GMT-05:00"; empty if there is none. */
 struct slice logger_zone(struct slice name);
+/* Sets the zone from that of a column of times, unless the user has given one. It refuses an abbreviation. */
+enum status logger_take_zone(const struct named_row *record, uint32_t column, struct moment_style *times,
+                             struct blame *ret_blame) MUST_USE;
 /* Whether this make of logger writes the value where it has none. */
 bool logger_lacks(const struct named_row *record, struct slice value);
 

@@ -7,7 +7,8 @@ struct evidence_terms evidence_terms_of(const struct upload_reading *reading, co
     if (json == NULL && question != NULL && reading->belief != NULL)
         json = reading->belief(reading->context, question);
     /* A question has its measure apart. */
-    const json_t *number = json_object_get(json, "period") != NULL ? json : json_object_get(json, "number");
+    const bool is_series = json_object_get(json, "period") != NULL && json_object_get(json, "roles") == NULL;
+    const json_t *number = is_series ? json : json_object_get(json, "number");
     const json_t *decimals = json_object_get(number, "decimals");
     const char *unit = json_string_value(json_object_get(number, "unit"));
     struct evidence_terms terms = {.hypotheses = json_object_get(json, "hypotheses"),

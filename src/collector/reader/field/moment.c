@@ -141,10 +141,13 @@ static enum status moment_take_date(const char **at, struct moment_parts *parts)
 
 static enum status moment_take_clock(const char **at, struct moment_parts *parts) {
     char fraction[] = "000000";
-    if (moment_take_digits(at, &parts->hour) == 0 || **at != ':') return STATUS_BAD_FORMAT;
+    if (moment_take_digits(at, &parts->hour) == 0) return STATUS_BAD_FORMAT;
+    /* Only with its seconds is "18.00.00" no decimal number of hours. */
+    const char mark = **at == '.' && strspn(*at + 1, "0123456789") == 2 && (*at)[3] == '.' ? '.' : ':';
+    if (**at != mark) return STATUS_BAD_FORMAT;
     ++*at;
     if (moment_take_digits(at, &parts->minute) != 2) return STATUS_BAD_FORMAT;
-    if (**at == ':') {
+    if (**at == mark) {
         ++*at;
         if (moment_take_digits(at, &parts->second) != 2) return STATUS_BAD_FORMAT;
     }

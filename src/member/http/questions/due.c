@@ -1,11 +1,13 @@
 /* GET /v1/topics/{topic}/due: the questions that await an answer and lack this member's vote, in the order of sealing. It shows no verdict,
- * call or vote, which could sway a checker. A cursor is the number of the last question of a page. */
+ * call or vote, which could sway a checker. With `all`, it also has those with this member's vote. A cursor is the number of the last question of a page. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "api/purpose.h"
 #include "api/render.h"
+#include "belief/questions/votes.h"
 #include "codec/rfc3339.h"
+#include "http/server/arguments.h"
 #include "http/server/state.h"
 #include "index/docket_search.h"
 #include "machine/questions/track_reads.h"
@@ -14,6 +16,7 @@ struct due_question {
     struct question_id id;
     uint64_t number, until_us;
     bool is_overdue;
+    uint32_t abstentions;
     size_t subject_at, subject_bytes; /* in the page's subjects; none if the log lacks the question */
     uint64_t sealed_us;
 };
@@ -21,6 +24,7 @@ struct due_question {
 struct due_page {
     struct due_question *questions; /* ascending; one more than the limit shows that there is another page */
     size_t count, most;
+    bool has_all;
     struct text subjects;
 };
 
@@ -34,6 +38,12 @@ static void due_insert(struct due_page *page, struct due_question question) {
     page->questions[at] = question;
 }
 
+static uint32_t due_count_abstentions(struct slice votes) {
+    uint32_t count = 0;
+    for (size_t i = 0; i < votes.bytes; i++) count += vote_value(votes.data[i]) == TRACK_UNKNOWN;
+    return count;
+}
+
 /* Overdue verdicts are out of order, so a full page only narrows the search. Once there is no draw any more, all questions are due. */
 static void due_gather(const struct http *http, const struct record_topic *topic, uint64_t after,
                        struct due_page *page) {
@@ -42,9 +52,10 @@ static void due_gather(const struct http *http, const struct record_topic *topic
     for (struct waiting_question one = {.link = 0};
          machine_awaited_next(machine, topic->name, after, before, &one);) {
         const bool has_voted = http->self < one.votes.bytes && one.votes.data[http->self] > 0;
-        if (has_voted || (!one.is_drawn && topic->terms.track.check_one_in > 1)) continue;
+        if ((has_voted && !page->has_all) || (!one.is_drawn && topic->terms.track.check_one_in > 1)) continue;
         due_insert(page, (struct due_question){one.id, one.question.number, machine_waiting_until_us(machine, &one),
-                                               .is_overdue = one.question.is_overdue});
+                                               .is_overdue = one.question.is_overdue,
+                                               .abstentions = due_count_abstentions(one.votes)});
         if (page->count == page->most) before = page->questions[page->count - 1].number;
     }
 }
@@ -82,7 +93,8 @@ static void due_put(struct text *text, const struct due_page *page, const struct
         is_named ? slice_of(page->subjects.data + question->subject_at, question->subject_bytes) : slice_of(NULL, 0));
     render_word(text, "sealed", is_named ? rfc3339_put(question->sealed_us, RFC3339_SECONDS, time) : NULL);
     render_word(text, "overdue_at", until_us > 0 ? rfc3339_put(until_us, RFC3339_SECONDS, time) : NULL);
-    text_format(text, ", \"overdue\": %s}", question->is_overdue ? "true" : "false");
+    text_format(text, ", \"overdue\": %s, \"abstentions\": %" PRIu32 "}", question->is_overdue ? "true" : "false",
+                question->abstentions);
 }
 
 static void due_answer(struct request *request, const struct record_topic *topic, struct due_page *page) {
@@ -105,6 +117,12 @@ static void due_answer(struct request *request, const struct record_topic *topic
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
+static enum status due_take_all(struct request *request, const char *value) {
+    return argument_take_bool(value, &request->wants_all);
+}
+
+const struct argument_kind due_all = {due_take_all, "true or false"};
+
 void due_handle(struct request *request) {
     struct machine_topic topic;
     if (!topics_find_kind(request, MODE_TRACKED, &topic)) return;
@@ -116,7 +134,8 @@ void due_handle(struct request *request) {
             "this member has stopped or is catching up, so it would list answered questions as due; try again in a moment");
         return;
     }
-    struct due_page page = {calloc(request->limit + 1, sizeof *page.questions), .most = request->limit + 1};
+    struct due_page page = {calloc(request->limit + 1, sizeof *page.questions), .most = request->limit + 1,
+                            .has_all = request->wants_all};
     if (page.questions == NULL) {
         answer_status(request, STATUS_BUSY, NULL);
         return;

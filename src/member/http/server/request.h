@@ -189,6 +189,7 @@ struct request {
     uint64_t patience_ms; /* and so long it may be held until there is news */
     bool may_be_partial;  /* items before a refused one are kept */
     bool is_dry;          /* check as usual, but keep nothing */
+    bool wants_all;       /* of the due questions */
     bool is_lines;
     bool is_binary;          /* the body is a CBOR sequence */
     const char *observation; /* NULL: any */

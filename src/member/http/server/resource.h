@@ -92,6 +92,7 @@ extern const struct argument_kind answer_lists_after, answer_lists_since, answer
 void answer_lists_handle(struct request *request);
 void answer_lists_handle_table(struct request *request);
 void due_handle(struct request *request);
+extern const struct argument_kind due_all;
 void records_handle(struct request *request);
 
 /* topics.c, lookup.c */

@@ -1,0 +1,367 @@
+"""`credimus station` and `answer` in real groups.
+
+usage: test_station.py office | liars | files | answers | live
+
+office: seven members replay an office's readings, through kills, and get the verdicts of `backtest`. liars: the same
+with two loud liars. live: a real broker feeds four stations, and gets their verified verdicts back.
+"""
+
+import csv
+import json
+import os
+import random
+import signal
+import socket
+import sqlite3
+import subprocess
+import sys
+import threading
+import time
+from contextlib import ExitStack, closing
+from datetime import datetime, timezone
+from pathlib import Path
+
+import skips
+from cluster import SEED, Cluster, free_base_port
+from stations import OFFICE, STATIONS, begin, command, decided, finish, minute, propose, verified, write
+
+PUMPS = "--topic", "pumps"
+
+
+def sealed(cluster: Cluster, topic: str) -> int:
+    return cluster.members[0].get(f"/v1/topics/{topic}/cases?limit=1")["sealed"]
+
+
+# The office.
+
+
+def replay_office(cluster: Cluster, liars: int) -> None:
+    folder, files, topic = (
+        Path(cluster.directory),
+        [OFFICE / "readings" / f"{it}.csv" for it in STATIONS],
+        ("--topic", "office"),
+    )
+    answers = OFFICE / "presence.csv"
+    command(
+        folder,
+        "backtest",
+        "--readings",
+        *files,
+        "--answers",
+        answers,
+        "--period",
+        "1m",
+        "--liars",
+        liars,
+        "-o",
+        "tried.csv",
+    )
+    propose(cluster, "office", "empty,occupied", "1m", "--window", "1h")
+    with open(folder / "tried.csv", encoding="utf-8") as file:
+        lies = [f"{row['subject']},{'-50,0' if row['truth'] == 'empty' else '0,-50'}" for row in csv.DictReader(file)]
+    write(folder, "lies.csv", ["subject,loglik_empty,loglik_occupied", *lies])
+    for member in range(7 - liars, 7):
+        command(folder, "import", f"m{member}", "lies.csv", *topic)
+    lines = [("station", f"m{member}", files[member], *topic) for member in range(7 - liars)]
+    stations = [begin(cluster, *line) for line in lines]
+    checkers = [begin(cluster, "answer", f"m{member}", "--from", answers, "--wait", *topic) for member in range(3)]
+    for count in range(700, 8000, 1200) if liars == 0 else ():
+        cluster.wait_until(lambda count=count: sealed(cluster, "office") > count, f"{count} questions are sealed")
+        victim = random.Random(count).randrange(7)
+        stations[victim].kill()
+        stations[victim].communicate()
+        stations[victim] = begin(cluster, *lines[victim])
+        if count == 3100:
+            cluster.members[2].kill()
+            time.sleep(1)
+            cluster.members[2].start()
+    finish(stations + checkers)
+    tried, got = decided(folder / "tried.csv"), verified(cluster, "office")
+    assert len(tried) > 5000 and got == tried, (len(tried), len(got), sorted(got.items() ^ tried.items())[:5])
+
+
+# Files.
+
+
+def pump_rows(first: int, end: int, sensor: int = 0) -> list[str]:
+    rows = (f"{minute(at)},{3 * (at % 20 >= 14) + (at * (7 + sensor)) % 5 / 4}" for at in range(first, end))
+    return ["time,heat", *rows]
+
+
+def pump_truths(minutes: range | list[int]) -> list[str]:
+    return ["time,truth", *(f"{minute(at)},{'worn' if at % 20 >= 14 else 'sound'}" for at in minutes)]
+
+
+def an_ambiguous_file_sends_nothing(cluster: Cluster, folder: Path) -> None:
+    dates = write(folder, "dates.csv", ["time,heat", "2026-03-01 10:00,1", "02/03/2026 10:00,2"])
+    assert "--dates dmy" in command(folder, "station", "m0", dates, *PUMPS, expect=1)
+    pumps = write(folder, "two.csv", ["time,no,heat", *(f"{minute(at // 2)},{at % 2},{at % 7}" for at in range(20))])
+    assert "--column asset=" in command(folder, "station", "m0", pumps, *PUMPS, expect=1)
+    assert "with a period" in command(folder, "station", "m0", pumps, "--topic", "threats", expect=1)
+    assert cluster.members[0].get("/v1/questions")["questions"] == []
+
+
+def it_stays_a_batch_ahead_and_stalls_on_no_gap_and_no_short_file(cluster: Cluster, folder: Path) -> None:
+    spans, paced = [(0, 1000), (0, 1000), (330, 1000), (0, 720)], (*PUMPS, "--answer-every", 60)
+    files = [write(folder, f"s{m}.csv", pump_rows(*span, m)) for m, span in enumerate(spans)]
+    stations = [begin(cluster, "station", f"m{m}", name, *paced) for m, name in enumerate(files)]
+    cluster.wait_until(lambda: sealed(cluster, "pumps") == 60, "the first batch is sealed")
+    assert "another station is using" in command(folder, "station", "m0", files[0], *PUMPS, expect=1)
+    time.sleep(2)
+    assert sealed(cluster, "pumps") == 60
+    truths = write(folder, "truth.csv", pump_truths([*range(70, 400), *range(540, 1000)]))
+    said = finish([*stations, *(begin(cluster, "answer", f"m{m}", "--from", truths, "--wait", *PUMPS) for m in (0, 1))])
+    assert "1000 reported" in said[0] and "no truth for 210 due questions" in said[4], said
+    assert sealed(cluster, "pumps") == 1000 and len(verified(cluster, "pumps")) > 100
+    assert "0 reported" in command(folder, "station", "m0", files[0], *PUMPS)
+
+
+def a_damaged_or_foreign_file_is_named(cluster: Cluster, folder: Path) -> None:
+    state, line = folder / "m0" / "station-pumps.db", ("station", "m0", "s0.csv")
+    whole = state.read_bytes()
+    for damaged in b"", whole[:5000], b"x" * 100 + whole[100:]:
+        state.write_bytes(damaged)
+        assert "station-pumps.db: this station's file is damaged" in command(folder, *line, *PUMPS, expect=1)
+        assert state.read_bytes() == damaged
+    state.write_bytes(whole)
+    with closing(sqlite3.connect(state)) as database, database:
+        database.execute("UPDATE parts SET bytes = CAST(substr(bytes, 1, 60) || x'07' || substr(bytes, 62) AS BLOB)")
+    assert "is damaged" in command(folder, *line, *PUMPS, expect=1)
+    state.write_bytes(whole)
+    propose(cluster, "fans", "sound,worn", "1m")
+    assert "a station for the topic pumps" in command(folder, *line, "--topic", "fans", "--state", state, expect=1)
+
+
+def it_learns_from_a_past_of_its_own_and_reports_only_after_it(cluster: Cluster, folder: Path) -> None:
+    past = write(folder, "past.csv", pump_rows(0, 600))
+    line = (
+        "station",
+        "m1",
+        write(folder, "all.csv", pump_rows(500, 700)),
+        "--topic",
+        "fans",
+        "--answer-every",
+        0,
+        "--learn",
+        past,
+    )
+    assert "no period of past.csv has a truth" in command(folder, *line, expect=1)
+    said = command(folder, *line, "--answers", write(folder, "then.csv", pump_truths(range(600))))
+    assert "learned from 600 periods" in said and "100 reported" in said, said
+    for at, favoured in (610, "sound"), (617, "worn"):
+        assert f"favours {favoured}" in command(folder, "show", "m1", minute(at), "--topic", "fans")
+
+
+def files() -> None:
+    with Cluster(4) as cluster:
+        propose(cluster, "pumps", "sound,worn", "1m", "--window", "1h")
+        for case in (
+            an_ambiguous_file_sends_nothing,
+            it_stays_a_batch_ahead_and_stalls_on_no_gap_and_no_short_file,
+            a_damaged_or_foreign_file_is_named,
+            it_learns_from_a_past_of_its_own_and_reports_only_after_it,
+        ):
+            print(case.__name__, flush=True)
+            case(cluster, Path(cluster.directory))
+
+
+# Answers by time.
+
+
+def answers() -> None:
+    with Cluster(4) as cluster:
+        folder = Path(cluster.directory)
+        propose(cluster, "pumps", "sound,worn", "1m", "--checker", "m0")
+        rows = ["time,pump,heat", *(f"{minute(at)},{pump},{at % 3}" for at in range(10) for pump in ("=p1", "p2"))]
+        line = write(folder, "fleet.csv", rows), "--column", "asset=pump", "--answer-every", 0, *PUMPS
+        finish([begin(cluster, "station", f"m{m}", *line) for m in range(4)])
+        cluster.settle()
+
+        def answer(lines: list[str], *options: object, expect: int = 0) -> str:
+            return command(
+                folder, "answer", "m0", "--from", write(folder, "log.csv", lines), *PUMPS, *options, expect=expect
+            )
+
+        def given() -> dict[str, str]:
+            cluster.settle()
+            return {
+                it["subject"]: it["answer"]
+                for it in cluster.members[1].get("/v1/topics/pumps/cases")["cases"]
+                if it.get("answer")
+            }
+
+        events, usual = ["datetime,machine", f"{minute(2.5)},p2"], ("--otherwise", "sound", "--until", minute(4))
+        assert "--column asset=" in answer(events, *usual, expect=1)
+        usual += "--column", "asset=machine"
+        assert '"P 2"' in answer([events[0], f"{minute(2.5)},P 2"], *usual, expect=1)
+        assert "--map 1=" in answer(["time,asset,truth", f"{minute(0)},p2,1"], expect=1)
+        assert "--wait" in answer(["time,asset,truth", f"{minute(90)},p2,worn"], expect=1)
+        said = answer(events, *usual, "--dry-run")
+        assert f"p2/{minute(2)},worn" in said and f"'=p1/{minute(3)},sound" in said and "8 answers would be" in said, (
+            said
+        )
+        assert given() == {}
+        answer(events, *usual)
+        assert [subject for subject, truth in given().items() if truth != "sound"] == [f"p2/{minute(2)}"] and len(
+            given()
+        ) == 8
+
+        measured = ["time;asset;truth", f"{minute(4)};p2;3,0", f"{minute(5)};p2;-200", f"{minute(6)};p2;3,1"]
+        assert "no truth for 4 due questions" in answer(measured, "--limits", 3, "--missing", -200)
+        answer(measured, "--limits", 3, "--missing", -200, "--gaps", "outage")
+        assert [given()[f"p2/{minute(at)}"] for at in (4, 5, 6)] == ["sound", "outage", "worn"]
+
+        interval = ["start,end,asset,truth", f"{minute(6)},{minute(30)},p2,sound"]
+        assert "20 periods have no sealed question" in answer(interval, expect=1)
+        answer(interval, "--correct")
+        assert {given()[f"p2/{minute(at)}"] for at in range(6, 10)} == {"sound"}
+
+        later = f"p2/{minute(11)}"
+        waiting = begin(
+            cluster,
+            "answer",
+            "m0",
+            "--from",
+            write(folder, "named.csv", ["subject,truth", f"{later},worn"]),
+            "--wait",
+            *PUMPS,
+        )
+        for member in cluster.members:
+            cluster.run("tell", member.directory, later, *PUMPS, "--loglik", "sound=0,worn=0")
+        assert "1 answer accepted" in finish([waiting])[0] and given()[later] == "worn"
+
+
+# Live.
+
+FLEET, PERIOD_S = 30, 2
+
+
+def is_worn(pump: int, seconds: float) -> bool:
+    return (pump + int(seconds) // (2 * PERIOD_S)) % 3 == 0
+
+
+def stamp(seconds: float) -> str:
+    return datetime.fromtimestamp(seconds, timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+
+
+def publish_readings(publishers: list["subprocess.Popen[str]"], stop: threading.Event) -> None:
+    """Each station hears of every pump twice a period, among messages that are no readings."""
+    chance = random.Random(SEED)
+    while not stop.wait(PERIOD_S / 2):
+        for publisher in publishers:
+            now = time.time()
+            rows = [
+                {"pump": f"p{i}", "time": stamp(now), "heat": 4 * is_worn(i, now) + chance.random()}
+                for i in range(FLEET)
+            ]
+            rows += [
+                {"pump": "p0", "time": when, "heat": 99} for when in (stamp(7), stamp(now - 600), stamp(now + 7200))
+            ]
+            rows += [{"pump": "p0", "time": stamp(now + 0.001), "heat": "unavailable"}]
+            assert publisher.stdin is not None
+            publisher.stdin.write("".join(f"{json.dumps(row)}\n" for row in rows) + '{"broken": \n')
+            publisher.stdin.flush()
+
+
+def live() -> None:
+    os.environ["PATH"] += ":/usr/sbin"
+    skips.require(skips.missing("mosquitto", "mosquitto_sub", "mosquitto_pub"))
+    with Cluster(4) as cluster, ExitStack() as stack:
+        folder, port, stop = Path(cluster.directory), free_base_port(1), threading.Event()
+        at = "-h", "127.0.0.1", "-p", str(port)
+
+        def keep(process: "subprocess.Popen[str]") -> "subprocess.Popen[str]":
+            stack.enter_context(process)
+            stack.callback(process.kill)
+            return process
+
+        def run(*line: str, **pipes: int) -> "subprocess.Popen[str]":
+            return keep(subprocess.Popen(line, cwd=folder, text=True, **pipes))
+
+        def output_of(process: "subprocess.Popen[str]") -> int:
+            assert process.stdout is not None
+            return process.stdout.fileno()
+
+        def begin_station(member: int) -> "subprocess.Popen[str]":
+            subscriber = run("mosquitto_sub", *at, "-v", "-t", f"plant/{member}", stdout=subprocess.PIPE)
+            return keep(
+                begin(
+                    cluster, "station", f"m{member}", "-", *PUMPS, "--column", "asset=pump", stdin=output_of(subscriber)
+                )
+            )
+
+        run(
+            "mosquitto",
+            "-c",
+            write(folder, "broker.conf", [f"listener {port} 127.0.0.1", "allow_anonymous true"]),
+            stderr=subprocess.DEVNULL,
+        )
+        cluster.wait_until(lambda: socket.create_connection(("127.0.0.1", port)).close() is None, "the broker")
+        propose(cluster, "pumps", "sound,worn", f"{PERIOD_S}s")
+        first = int(time.time()) // (2 * PERIOD_S) * 2 * PERIOD_S
+        truths = [
+            f"{stamp(t)},{stamp(t + 2 * PERIOD_S)},p{i},{'worn' if is_worn(i, t) else 'sound'}"
+            for t in range(first, first + 1200, 2 * PERIOD_S)
+            for i in range(FLEET)
+        ]
+        for member in 0, 1:
+            keep(
+                begin(
+                    cluster,
+                    "answer",
+                    f"m{member}",
+                    "--from",
+                    write(folder, f"t{member}.csv", ["start,end,asset,truth", *truths]),
+                    "--wait",
+                    *PUMPS,
+                )
+            )
+        stations = [begin_station(member) for member in range(4)]
+        watcher = run(
+            os.path.abspath(cluster.binary), "watch", "m2", *PUMPS, "--genesis", "genesis.json", stdout=subprocess.PIPE
+        )
+        run("mosquitto_pub", *at, "-l", "-t", "verdicts", stdin=output_of(watcher))
+        with open(folder / "heard", "w", encoding="utf-8") as heard:
+            run("mosquitto_sub", *at, "-t", "verdicts", stdout=heard.fileno())
+        publishers = [run("mosquitto_pub", *at, "-l", "-t", f"plant/{m}", stdin=subprocess.PIPE) for m in range(4)]
+        feeder = threading.Thread(target=publish_readings, args=(publishers, stop))
+        feeder.start()
+        stack.callback(feeder.join)
+        stack.callback(stop.set)
+
+        def verdicts() -> list[dict[str, str]]:
+            rows = map(json.loads, (folder / "heard").read_text().split("\n")[:-1])
+            return [row for row in rows if row.get("outcome")]
+
+        def await_verdicts(more: int) -> None:
+            wanted = len(verdicts()) + more
+            cluster.wait_until(lambda: len(verdicts()) >= wanted, f"{wanted} verdicts have come back", 600)
+
+        await_verdicts(60)
+        cluster.members[3].kill()
+        await_verdicts(60)
+        cluster.members[3].start()
+        stations[1].kill()
+        stations[1] = begin_station(1)
+        await_verdicts(120)
+        for station in stations:
+            station.send_signal(signal.SIGTERM)
+        said = finish(stations)
+        for words in "1970", "its period is over", "lies ahead", "no value", "can't be read", "answers learned":
+            assert words in said[0], (words, said[0])
+        assert "its reports wait" in said[3] and "answers again" in said[3], said[3]
+        for row in verdicts():
+            pump, _, start = row["subject"].partition("/")
+            seconds = datetime.fromisoformat(start.replace("Z", "+00:00")).timestamp()
+            assert (row["outcome"] == "worn") == is_worn(int(pump[1:]), seconds), row
+
+
+def main() -> None:
+    if sys.argv[1] in ("office", "liars"):
+        with Cluster(7) as cluster:
+            replay_office(cluster, 2 * (sys.argv[1] == "liars"))
+    else:
+        {"files": files, "answers": answers, "live": live}[sys.argv[1]]()
+
+
+main()
