@@ -6,6 +6,7 @@ library_pages = files('man/credimus_arrays.3', 'man/credimus_backtest.3', 'man/c
   'man/credimus_decide.3', 'man/credimus_evidence.3',
   'man/credimus_answers.3',
   'man/credimus_group_check.3', 'man/credimus_rely.3', 'man/credimus_report.3', 'man/credimus_spot_check.3', 'man/credimus_track.3', 'man/credimus_verify.3')
+library_pages += files('man/credimus_dataset.3', 'man/credimus_station.3')
 install_man(library_pages)
 meson.add_install_script(files('../scripts/link-manual'), get_option('mandir') / 'man3', library_pages, install_tag: 'man')
 foreach page : ['credimus.5', 'credimus-exchange.5', 'credimus-model.5', 'credimus-storage.5', 'credimus-tables.5']
@@ -36,6 +37,8 @@ report_unit = configure_file(input: 'systemd/credimus-report.service.in', output
   configuration: report_values, install_dir: unit_dir)
 source_unit = configure_file(input: 'systemd/credimus-source@.service.in', output: 'credimus-source@.service',
   configuration: report_values, install_dir: unit_dir)
+station_unit = configure_file(input: 'systemd/credimus-station@.service.in', output: 'credimus-station@.service',
+  configuration: unit_values, install_dir: unit_dir)
 fail2ban_unban = executable('fail2ban-unban', '../src/cmd/fail2ban_unban.c', include_directories: source_root,
   dependencies: [fail2ban_dep], install: true, install_dir: get_option('libexecdir') / 'credimus')
 unban_unit = configure_file(input: 'systemd/credimus-unban.service.in', output: 'credimus-unban.service',

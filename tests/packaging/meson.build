@@ -2,7 +2,8 @@
 foreach name, arguments : {
   'manual': [manual, manual_sources],
   'completion': [completion_bash, completion_zsh],
-  'unit': [unit, backup_unit, feed_unit, report_unit, source_unit, list_unit, follow_unit, cometbft_unit, unban_unit],
+  'unit': [unit, backup_unit, feed_unit, report_unit, source_unit, list_unit, follow_unit, cometbft_unit, unban_unit,
+    station_unit],
   'installed': [meson.project_build_root()],
   'prefix': [meson.project_source_root()],
   'monitoring': [meson.project_source_root()],
