@@ -26,6 +26,7 @@ from ._answers import (
     Written,
 )
 from ._backtest import Backtest, BacktestRow, backtest
+from ._backtest_readings import backtest_readings
 from ._bans import Ban, Blocking, Listing, Spared
 from ._blocklist import Below, Blocklist, BlocklistEntry, Finding, State, verify_blocklist
 from ._calibration import Ballot, Ballots, Calibration
@@ -62,6 +63,7 @@ from ._sightings import Refusal, Reported
 from ._spot_check import SpotCheck
 from ._spot_checked import SpotCase, SpotChecked, Weighed
 from ._spot_figures import ClassFigures, CurvePoint, Estimate, Figures, MemberFigures, TableClass, TableFigures
+from ._station import Station, StationReport
 from ._stations import Answered, RefusedAnswer
 from ._table import Caseload, CertifiedJuror, CertifiedTable, verify_table
 from ._textbook import Textbook, TextbookSum
@@ -108,9 +110,9 @@ __all__ = [
     "Listing", "LoggedReport", "Member", "MemberFigures", "Move", "Moved", "Moves", "NotChecked", "Note", "Number",
     "Overlap", "Pending", "Promise", "Proposal", "Range", "Ranges", "Reading", "Reason", "RecordCounts", "Refusal",
     "Refused", "RefusedAnswer", "Reported", "Result", "Roles", "Round", "Said", "Sample", "Signer", "Source", "Spared",
-    "SpotCase", "SpotCheck", "SpotChecked", "Standing", "State", "Status", "TableClass", "TableFigures", "Terms",
-    "Textbook", "TextbookSum", "Tip", "ToReview", "Topic", "Total", "TrackRecord", "Trust", "TwoHistories",
-    "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed", "Written", "backtest", "combine", "decide",
-    "decide_many", "follow", "verify", "verify_absence", "verify_blocklist", "verify_list", "verify_receipt",
-    "verify_report", "verify_spot_check", "verify_table",
+    "SpotCase", "SpotCheck", "SpotChecked", "Standing", "State", "Station", "StationReport", "Status", "TableClass",
+    "TableFigures", "Terms", "Textbook", "TextbookSum", "Tip", "ToReview", "Topic", "Total", "TrackRecord", "Trust",
+    "TwoHistories", "UnexpectedVerdict", "Unreachable", "Update", "Verdict", "Weighed", "Written", "backtest",
+    "backtest_readings", "combine", "decide", "decide_many", "follow", "verify", "verify_absence", "verify_blocklist",
+    "verify_list", "verify_receipt", "verify_report", "verify_spot_check", "verify_table",
 ]  # fmt: skip

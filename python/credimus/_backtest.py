@@ -22,7 +22,7 @@ _TEXT, _HTML, _TEXT_SIZE = 0, 1, 1_000_000
 
 
 class BacktestRow(NamedTuple):
-    """One question of a backtest. `truth` is "?" if nobody knows, "outage" if the reference was down, and None if the answer is missing."""
+    """One question of a backtest. Its `truth` may be "?", "outage", or None if the answer is missing."""
 
     subject: str
     status: Literal["decided", "undecided"]
@@ -114,6 +114,24 @@ def _describe(record: object, hypotheses: Sequence[str], sensors: Sequence[str],
     return text.value.decode()
 
 
+def backtest_of(
+    record: int,
+    hypotheses: tuple[str, ...],
+    sensors: Sequence[str],
+    subjects: Sequence[str] | range,
+    verdicts: "array[int]",
+    reasons: "array[int]",
+    truths: "array[int]",
+) -> Backtest:
+    """From the address of the library's record."""
+    counts, reputations = (_library.TrackCounts * len(hypotheses))(), (c_double * len(sensors))()
+    library.credimus_backtest_read(record, counts, reputations)
+    text, html = (_describe(record, hypotheses, sensors, form) for form in (_TEXT, _HTML))
+    of = (RecordCounts(*(getattr(each, field) for field in RecordCounts._fields)) for each in counts)
+    by_hypothesis, by_sensor = dict(zip(hypotheses, of, strict=True)), dict(zip(sensors, reputations, strict=True))
+    return Backtest(hypotheses, subjects, verdicts, by_hypothesis, by_sensor, text, reasons, truths, html)
+
+
 def backtest(
     logliks: Iterable[object],
     truths: Iterable[object],
@@ -131,7 +149,8 @@ def backtest(
         logliks: A table for each sensor, in a mapping by name, a list, or an array of the shape (sensors, questions,
             hypotheses). Each has a row for each question, in the order of time. A frame's columns go by their names.
             A row that is None or all NaN is silence.
-        truths: The true hypothesis of each question. None becomes overdue, "?" says that nobody knows, and "outage" that the reference was down.
+        truths: The true hypothesis of each question. None becomes overdue, "?" says that nobody knows, and "outage"
+            that the reference was down.
         hypotheses: 2 to 16 names.
         one_in: At most 1 in so many questions with each truth may get a wrong verdict.
         answer_every: The answers come after so many questions.
@@ -168,9 +187,4 @@ def backtest(
     record = zeros("Q", library.credimus_backtest_size() // 8 + 1)
     verdicts, reasons = zeros("b", len(known)), zeros("B", len(known))
     call(library.credimus_backtest_run, byref(run), *map(address, (verdicts, reasons, record)), 8 * len(record))
-    counts, reputations = (_library.TrackCounts * len(names.texts))(), (c_double * len(sensors))()
-    library.credimus_backtest_read(address(record), counts, reputations)
-    text, html = (_describe(address(record), names.texts, sensors, form) for form in (_TEXT, _HTML))
-    of = (RecordCounts(*(getattr(each, field) for field in RecordCounts._fields)) for each in counts)
-    by_hypothesis, by_sensor = dict(zip(names.texts, of, strict=True)), dict(zip(sensors, reputations, strict=True))
-    return Backtest(names.texts, named, verdicts, by_hypothesis, by_sensor, text, reasons, known, html)
+    return backtest_of(address(record), names.texts, sensors, named, verdicts, reasons, known)

@@ -16,6 +16,7 @@ foreach name, packages : {'decide': 'pandas', 'arrays': 'pandas,polars', 'backte
     'notebook': 'pandas,scikit-learn',
     'spot_draws': 'pandas,polars,scikit-learn',
     'spot_report': 'pandas,polars,scikit-learn',
+    'readings': 'pandas,polars',
     'both_readers': 'pandas', 'juries': 'pandas', 'stations': 'pandas', 'tables': 'pandas,polars', 'classifiers': 'matplotlib,scikit-learn'}
   test('python ' + name, find_program('python3'), args: [files('installed.py'), '--with', packages, files('test_' + name + '.py')],
     env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'], depends: [credimus, libcredimus])
