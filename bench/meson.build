@@ -18,3 +18,4 @@ bench_shortcuts = executable('bench_shortcuts', 'shortcuts.c', objects: credimus
   include_directories: source_root, dependencies: [cmd_dep], build_by_default: false,
   link_args: ['-Wl,--wrap=memos_clear', '-Wl,--wrap=memos_find', '-Wl,--wrap=record_belief_put_by',
     '-Wl,--wrap=read_ahead_init', '-Wl,--wrap=read_ahead_next'])
+bench_station = executable('bench_station', 'station.c', dependencies: [library_dep, learning_dep], build_by_default: false)
