@@ -1,5 +1,5 @@
 // What the views of topics share: a topic's marking and terms, and the proposals to change them.
-import { card, facts, folded, hint, html, theirList, theirs } from './dom.js';
+import { card, facts, folded, hint, html, theirList } from './dom.js';
 import { durationOf, figure, plural, probability, sentence } from './format.js';
 import { group } from './group.js';
 import { readTopics } from './model.js';
@@ -27,13 +27,14 @@ function listTerms(list) {
 
 /** @param {Topic | Proposal['wanted']} topic */
 export const topicTerms = (topic) => [
-  topic.objections === null ? termsFacts(topic.terms, { ...topic, number: topic.period && { unit: topic.unit } }) : listTerms(topic),
+  topic.objections === null ? termsFacts(topic.terms, { ...topic, number: topic.kind === 'series' && { unit: topic.unit } }) : listTerms(topic),
   facts({
     Ballots: topic.kind === 'jury' && (topic.secret ? 'Secret until voting closes' : 'Open'),
     ...(topic.checkers && { Checkers: theirList(topic.checkers.members), 'A check lapses after': durationOf(topic.checkers.time_limit) }),
-    ...(topic.checker && { Checker: theirs(topic.checker), Answered: topic.check_one_in > 1 ? `One drawn question in ${figure(topic.check_one_in)}` : 'Every question',
-      'Overdue after': durationOf(topic.answer_within), 'Verdicts that may wait': figure(topic.waiting_max) }),
-    'A round lasts': topic.period && durationOf(topic.period),
+    ...(topic.roles && { Checkers: topic.roles.checkers ? theirList(topic.roles.checkers) : 'All members', 'An answer takes': plural(topic.roles.answers_needed, 'vote'),
+      Stations: topic.roles.stations && theirList(topic.roles.stations), Answered: topic.check_one_in > 1 ? `One drawn question in ${figure(topic.check_one_in)}` : 'Every question',
+      'Overdue after': durationOf(topic.answer_within), 'Verdicts that may wait': topic.waiting_max && figure(topic.waiting_max) }),
+    [topic.roles ? 'A period lasts' : 'A round lasts']: topic.period && durationOf(topic.period),
     'Tolerance grows to': topic.relative_tolerance > 0 && `${probability(topic.relative_tolerance)} of the value`,
   }),
   topic.warning && html('p', { class: 'notice warn' }, sentence(topic.warning))];

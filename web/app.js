@@ -40,6 +40,7 @@ const ROUTES = [
   [/^#\/topics\/([a-z][a-z0-9-]{0,31}\/bans(?:\?.*)?)$/, '#/', async (address) => (await import('./bans.js')).bansView(address)],
   [/^#\/juries\/([a-z][a-z0-9-]{0,31})$/, '#/', async (name) => (await import('./jury.js')).juryView(name)],
   [/^#\/records\/([a-z][a-z0-9-]{0,31})$/, '#/', async (name) => (await import('./record.js')).recordView(name)],
+  [/^#\/records\/([a-z][a-z0-9-]{0,31})\/answers$/, '#/', async (name) => (await import('./answering.js')).answeringView(name)],
   [/^#\/cases\/([0-9a-f]{32})$/, '#/', async (id) => (await import('./ballots.js')).caseView(id)],
   [/^#\/sources$/, '#/sources', async () => (await import('./sources.js')).sourcesView()],
   [/^#(?:\/|\/?questions)?(?:\?(.*))?$/, '#/questions', async (search) => (await import('./list.js')).listView(search)],

@@ -56,8 +56,10 @@ function badgeOf(state) {
 export const badge = (question) => badgeOf(checkOf(question).state);
 
 /** @param {Question} question */
-export const forgeryWarning = (question) => checkOf(question).state === 'bad'
-  && html('p', { class: 'notice bad', role: 'alert' }, 'Do not rely on this answer: it failed verification. See the certificate for details.');
+export function forgeryWarning(question) {
+  const words = { bad: 'Do not rely on this answer: it failed verification.', unfit: 'Do not act on this verdict.' }[checkOf(question).state];
+  return words && html('p', { class: 'notice bad', role: 'alert' }, `${words} See the certificate for details.`);
+}
 
 /** @param {Question} question @param {(result: any) => import('./dom.js').Child} notesOn */
 export const certificateCard = (question, notesOn) => checkCard(checkOf(question), `${question.question}.cert`, notesOn);

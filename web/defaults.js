@@ -1,4 +1,5 @@
 // Whether one can act on a valid certificate. It follows the table of src/verify/verifier/judge.c, and shares its vectors.
+import { errorsOf } from './tracked.js';
 
 const ONE_IN = 99;
 const AGE_US = 3600e6;
@@ -6,7 +7,7 @@ const AHEAD_US = 300e6;
 const [RULES_DOCKETS, RULES_SPOT_CHECKS] = [10n, 11n];
 
 /** @typedef {{nowUs?: number, oneIn?: number, maxAgeUs?: number, allowIndependent?: boolean, allowUnpromised?: boolean,
- *    allowPartial?: boolean, allowBrokenBound?: boolean, validOnly?: boolean}} Terms */
+ *    allowPartial?: boolean, allowBrokenBound?: boolean, allowRefuted?: boolean, checker?: string, validOnly?: boolean}} Terms */
 /** `waiver` is the option of `credimus verify` that accepts it. @typedef {{code: string, waiver: string | null, says: string}} Flaw */
 /** @typedef {(result: any, terms: Terms) => Flaw | false} Rule */
 
@@ -72,9 +73,41 @@ function boundFlaw({ belief, table, topic, roster }, { allowBrokenBound }) {
     && flaw('BOUND_BROKEN', 'allow-broken-bound', `spot check ${checks.broken} calls the jury’s bound broken`);
 }
 
+/** A row has its time in whole seconds, and no record earns a verdict in its first. @type {(sealed: any, present: any, first: any) => boolean} */
+const hasEnded = ({ sinceHeight, sinceUs }, present, { ms }) => present !== null && (present.hasEnded || present.record.sinceHeight !== sinceHeight
+  || (sinceHeight > present.topic.cases.since && ms <= Number(sinceUs) / 1000));
+
+/** A truth that is over the bound stops its rivals. @type {(result: any, verdicts: any[]) => Flaw | false} */
+function overFlaw({ belief, present }, verdicts) {
+  const [{ counts }, { oneIn }] = present ? [present.record, present.topic.terms] : [belief.record, belief.terms];
+  for (const [h, truth] of belief.hypotheses.entries()) {
+    const { wrong, questions } = errorsOf(counts, counts[h]);
+    if (wrong * oneIn > questions && verdicts.some(({ outcome }) => outcome !== truth))
+      return flaw('BOUND_BROKEN', 'allow-broken-bound', `its topic is now over its bound of 1 in ${oneIn}: ${wrong} of ${questions} questions that were ${truth} count as wrong`);
+  }
+  return false;
+}
+
+/** @param {any} result @returns {{outcome: string}[]} */
+const verdictsOf = ({ belief, table }) => (table?.rows ?? [{ outcome: belief.status === 1n ? belief.hypotheses[Number(belief.top)] : null }])
+  .filter(({ outcome }) => outcome !== null);
+
+/** A table has no answers. @type {Rule} */
+export function trackFlaw(result, { checker = '', allowBrokenBound, allowRefuted }) {
+  const { belief, present } = result;
+  const verdicts = belief?.record ? verdictsOf(result) : [];
+  if (verdicts.length === 0) return false;
+  const unnamed = belief.record.trusted.find((name) => !checker.split(',').includes(name));
+  if (unnamed) return flaw('CHECKER_NOT_NAMED', 'checker', `its record rests on the word of the checker ${unnamed}, whom you have not named as trusted`);
+  if (hasEnded(belief.record, present, verdicts[0])) return !allowRefuted && flaw('RECORD_ENDED', 'allow-refuted', 'its topic or its track record has ended');
+  const answer = present?.answer?.answer;
+  return (!allowBrokenBound && overFlaw(result, verdicts)) || (!allowRefuted && belief.hypotheses.includes(answer) && answer !== verdicts[0].outcome
+    && flaw('CONTRADICTED', 'allow-refuted', `its answer contradicts it: the checkers say ${answer}`));
+}
+
 /** The first default that a result of verifyCertificate fails; null if one can act on it. @type {(result: any, terms?: Terms) => Flaw | null} */
 export function flawOf(result, terms = {}) {
-  for (const rule of terms.validOnly ? [] : [verdictFlaw, promiseFlaw, ageFlaw, tableFlaw, boundFlaw]) {
+  for (const rule of terms.validOnly ? [] : [verdictFlaw, promiseFlaw, ageFlaw, tableFlaw, boundFlaw, trackFlaw]) {
     const found = rule(result, terms);
     if (found) return found;
   }

@@ -53,12 +53,13 @@ const lateNote = ({ ballots, unsettled }) => html('p', { id: 'late' }, 'It has t
   unsettled > 0 && html('strong', {}, `It may lack late ballots on ${plural(unsettled, 'case')}.`));
 
 /** Only what the certificate itself says stands beside the tick. @param {any} result of the verifier */
-export function certifiedCases({ belief, table: { after, until, rows, oneIn, members, caseload, late } }) {
+export function certifiedCases(result) {
+  const { belief, table: { after, until, rows, oneIn, members, caseload, late } } = result;
   const [decided, last] = [rows.filter(({ outcome }) => outcome !== null).length, rows.slice(-ROWS_SHOWN)];
   const range = html('p', { id: 'range' }, `It has ${plural(rows.length, 'case')}, ${figure(decided)} of them decided: all after position ${after}, up to ${until}.`,
     ` That one was sealed at ${timeOf(Number(belief.standing.sinceUs) / 1000)}.`);
   if (belief.isTracked) {
-    return [range, hint('Each verdict took the record and the checker of its own time. This is the record at the table’s end.'), certifiedRecord(belief),
+    return [range, certifiedRecord(result),
       last.length > 0 && folded(`The last ${plural(last.length, 'row')}`, table(['Question', 'Verdict', 'Reason', 'Reports'],
         last.map((row) => [exact(row.subject), verdictOf(row.outcome), row.reason?.replaceAll('_', ' ') ?? '', `${row.ballots}`])))];
   }

@@ -73,10 +73,14 @@ export const finding = object({
 });
 
 export const reason = maybe(oneOf('no_quorum', 'weak_evidence', 'over_bound', 'too_many_waiting', 'low_credit', 'unseen_rival'));
+/** The API has null where the checkers don't know, and no field while there is no answer. @type {Check<string | null>} */
+export const answer = (value, field) => (value === undefined ? null : value === null ? '?' : text(value, field));
+/** Each checker's vote, by its name. @type {Check<[string, string][]>} */
+const votes = (value, field) => Object.entries(value ?? {}).slice(0, MEMBERS_MAX).map(([name, vote]) => [name, text(vote, field)]);
 export const ballots = perMember({ vote: maybe(text), odds: count });
 const belief = object({
   list: maybe(finding), jury: maybe(object({ one_in: count, by_class: isTrue, odds: count, members: count })), ballots: maybe(ballots),
-  reason, reports: maybe(perMember({ favours: maybe(text), nats: number })),
+  reason, answer, answer_votes: votes, reports: maybe(perMember({ favours: maybe(text), nats: number })),
   question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number', 'median', 'independent', 'tracked'),
   promise: maybe(object({ members: count, lead_quanta: number, leader: text, rival: text, totals: perMember({ total_quanta: number }) })),
   textbook: maybe(object({ sum: object({ log_odds_quanta: logs }) })), capped: maybe(count),
@@ -124,7 +128,8 @@ export const readQuestions = object({
 const topicFields = {
   topic: topicName, hypotheses: listOf(text, HYPOTHESES_MAX), mode: text, lifetime: number, terms, warning: maybe(text),
   marking: oneOf('green', 'amber', 'amber+strict', 'red'), kind: oneOf('list', 'jury', 'series', 'question'),
-  checker: maybe(text), check_one_in: maybe(count), answer_within: maybe(number), waiting_max: maybe(count),
+  roles: maybe(object({ answers_needed: count, checkers: maybe(listOf(text, MEMBERS_MAX)), stations: maybe(listOf(text, MEMBERS_MAX)) })),
+  check_one_in: maybe(count), answer_within: maybe(number), waiting_max: maybe(count),
   secret: isTrue, early: isTrue, unit: maybe(text), period: maybe(count), relative_tolerance: maybe(share),
   witnesses: maybe((value, field) => (value === 'auto' ? 'auto' : count(value, field))), covers: maybe(isTrue), objections: maybe(count),
   witnesses_wanted: maybe(count), withstands: maybe(count), checkers: maybe(object({ members: listOf(text, MEMBERS_MAX), time_limit: number })),

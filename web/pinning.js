@@ -1,7 +1,7 @@
 // The trust settings dialog: pinning a trust file, a genesis or a roster, and handing out a trust file.
 import { byId, download, render } from './dom.js';
 import { want } from './group.js';
-import { pin, pinFile, trust, trustFile, unpin } from './trust.js';
+import { pin, pinFile, trust, trustCheckers, trustFile, unpin } from './trust.js';
 
 export const openPinning = () => byId('trust').showModal();
 
@@ -42,5 +42,10 @@ export function wirePinning() {
   byId('save-trust').onclick = () => trustFile().then((text) => download('trust.json', text),
     (error) => render(byId('trust-error'), `There is no trust file: ${error.message}.`));
   byId('unpin').onclick = () => finishPinning(unpin());
+  byId('trusted-checkers').value = trust.checker;
+  byId('trusted-checkers').onchange = () => {
+    trustCheckers(byId('trusted-checkers').value);
+    want('redraw');
+  };
   byId('open-trust').onclick = openPinning;
 }

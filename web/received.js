@@ -15,7 +15,7 @@ import { readQuestion } from './model.js';
 import { readJson } from './net.js';
 import { cappedNote, doubtsOf, promiseNotes, promisingOf, totalsChart } from './promise.js';
 import { PROVEN_LIMIT, provenFacts } from './proven.js';
-import { outcomeOf, readAndCheck, signedCheck, trust } from './trust.js';
+import { outcomeOf, readAndCheck, signedCheck, trust, unlessFlawed } from './trust.js';
 import { LIST_BYTES_MAX, TOO_LARGE } from './verify.js';
 
 /** @import { Child } from './dom.js' */
@@ -28,9 +28,7 @@ async function examine(file) {
   if (file.size > LIST_BYTES_MAX) return { state: 'none', says: `The certificate was not checked: ${TOO_LARGE}.` };
   const check = await readAndCheck(async () => new Uint8Array(await file.arrayBuffer()),
     (result) => ({ ...(result.claim === 'list' ? listCheck(result) : signedCheck(result, 'this')), result }));
-  const flaw = check.result && flawOf(check.result);
-  const refusal = flaw && { state: /** @type {const} */ ('unfit'), says: `${sentence(flaw.says)} The command accepts that only with --${flaw.waiver}. ${check.says}` };
-  return { ...check, ...refusal, bytes: null };
+  return { ...unlessFlawed(check, check.result && flawOf(check.result, trust)), bytes: null };
 }
 
 /** @type {(subject: string, topic: any, entry: any) => Record<string, Child>} */
@@ -88,7 +86,7 @@ function swingOf({ status, topic, number, contributors, live, hypotheses, top })
 function worthOf(result) {
   const { belief } = result;
   if (result.table) return certifiedCases(result);
-  if (belief.isTracked) return belief.record ? certifiedRecord(belief) : hint('The question is still open.');
+  if (belief.isTracked) return belief.record ? certifiedRecord(result) : hint('The question is still open.');
   if (belief.jury) return belief.standing.closed ? [oddsNote(belief.jury), boundNote(belief.jury, belief.jury.members)] : hint('The case is still open.');
   if (belief.topic && belief.modeName === 'panel') return boundNote({}, 0);
   return belief.promise ? certifiedPromise(result) : [swingOf(belief), cappedNote(belief)];

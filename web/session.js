@@ -20,9 +20,10 @@ export async function loadSession() {
   const before = switches;
   const answer = await readJson('/v1/token').then(readRole).catch((error) => error.code === 401 && { role: null });
   if (!answer || switches !== before) return;
+  const isNews = session.role !== answer.role;
   session.role = answer.role;
   if (!answer.role) useToken(null);
-  want('redraw');
+  want(isNews && mayWrite() ? 'refresh' : 'redraw');
 }
 
 /** @type {(token: string | null, role: typeof session.role) => void} */

@@ -59,7 +59,7 @@ export function topicView(name) {
       const fresh = await loadTopics();
       const topic = fresh.topics.find(isOwn);
       if (['jury', 'question'].includes(topic?.kind) && head.isConnected) location.replace(topicLink(topic).hash);
-      if (topic?.period) await series.load(topic.period);
+      if (topic?.kind === 'series') await series.load(topic.period);
       if (topic?.kind === 'list') objections.load(topic);
       if (topic?.kind === 'list') pulse.load();
       if (topic?.kind === 'list') await Promise.all([lately.load(), hosts.load()]);

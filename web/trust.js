@@ -2,6 +2,7 @@
 // else the member's own. Also compares what the page shows with what a certificate says.
 import { posteriorOf, readGenesis, readRoster, shortfallOf, smallGroup, verifyCertificate, whyNotHere, thresholdText, Refusal } from './verify.js';
 import { forkOf, handoversFrom, historyOf, linesOf, rosterBehind, toBase64 } from './forks.js';
+import { sentence } from './format.js';
 import { readBytes, readJson, stored, Failure } from './net.js';
 
 /** @typedef {object} Check
@@ -25,6 +26,7 @@ import { readBytes, readJson, stored, Failure } from './net.js';
 const PINNED = 'credimus.genesis';
 const PINNED_ROSTER = 'credimus.roster';
 const REMEMBERED = 'credimus.history';
+const CHECKERS = 'credimus.checkers';
 const FILE_MAX = 1 << 20;
 
 /** genesis is null while there is none; first: the roster that is believed without proof; isKept: one is pinned that
@@ -33,8 +35,15 @@ const FILE_MAX = 1 << 20;
 const NONE = { genesis: null, first: null, isPinned: false, isKept: false, isAlone: false, text: null, roster: null, problem: null,
   history: null, height: 0n, fork: null };
 
-/** `generation` counts changes of what is trusted; `claimedName` is the group's name according to the member. */
-export const trust = { ...NONE, problem: whyNotHere(), generation: 0, claimedName: null };
+/** `generation` counts changes of what is trusted; `claimedName` is the group's name according to the member; `checker` has the names
+ *  of those whose answers the user trusts alone, with commas. */
+export const trust = { ...NONE, problem: whyNotHere(), generation: 0, claimedName: null, checker: stored(() => localStorage.getItem(CHECKERS)) ?? '' };
+
+/** @param {string} text */
+export function trustCheckers(text) {
+  Object.assign(trust, { checker: text.split(/[\s,]+/).filter(Boolean).join(','), generation: trust.generation + 1 });
+  stored(() => localStorage.setItem(CHECKERS, trust.checker));
+}
 
 /** @type {(text: string, first: any, genesis: any) => Promise<any>} */
 async function knownBy(text, first, { roster: founders, chain }) {
@@ -241,6 +250,10 @@ function judge(shown, result) {
   return { ...signedCheck(result, shown.isOpen ? 'the current standing' : `this ${shown.outcome === null ? 'result' : 'verdict'}`), result };
 }
 
+/** @type {(check: Check, flaw: import('./defaults.js').Flaw | false | null) => Check} */
+export const unlessFlawed = (check, flaw) => (!flaw || check.state === 'unfit' ? check : { ...check, state: 'unfit',
+  says: `${sentence(flaw.says)} ${flaw.waiver === 'checker' ? 'You can do that in the trust settings.' : `The command accepts that only with --${flaw.waiver}.`} ${check.says}` });
+
 /** @type {(read: () => Promise<Uint8Array<ArrayBuffer>>, conclude: (result: any) => Check) => Promise<Check>} */
 export async function readAndCheck(read, conclude) {
   const { genesis, first, generation } = trust;
@@ -259,7 +272,8 @@ export async function readAndCheck(read, conclude) {
   }
   if (!ok) return { state: 'bad', says: `The certificate is invalid: ${reason}.`, steps, bytes };
   if (trust.generation === generation && trust.history !== null) remember(history, result);
-  return { ...conclude(result), steps, bytes };
+  const check = { ...conclude(result), steps, bytes };
+  return check.result?.belief?.record ? unlessFlawed(check, (await import('./defaults.js')).trackFlaw(result, trust)) : check;
 }
 
 /** @type {(path: string, demand: object, conclude: (result: any) => Check) => Promise<Check>} */

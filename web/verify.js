@@ -22,7 +22,7 @@ const INT_MIN = -(2n ** 63n);
 const INT_MAX = 2n ** 63n - 1n;
 export const UINT_MAX = 2n ** 64n - 1n;
 const APART_FROM = 2n; // the level "major"
-const RULES_NEWEST = 13;
+const RULES_NEWEST = 14;
 const VALUE_MAX = 2n ** 53n - 1n;
 const TERM_MAX = 50000n * 10n ** 9n;
 export const ONE_IN_MAX = 1000000n;
@@ -300,10 +300,11 @@ function readChecks(cases, field) {
 /** From rules 6 on, a list's first later field says how many witnesses an entry takes, and whether entries cover. */
 export function readTopic(bytes) {
   const value = cborDecode(bytes);
+  const isField = (field, word, length) => Array.isArray(field) && field.length === length && field[0] === word;
   const { shared, ...topic } = TOPIC(value, 'the topic');
-  const list = Array.isArray(value[6]) && value[6].length === 3 && value[6][0] === 'list' ? LIST_FIELD(value[6], 'the terms of the list') : null;
+  const list = isField(value[6], 'list', 3) ? LIST_FIELD(value[6], 'the terms of the list') : null;
   insist(!list || shared.mode === 1n, 'only a list has witnesses');
-  topic.cases = value[6]?.length === 6 && value[6][0] === 'cases' ? CASES_FIELD(value[6], 'the count of cases') : null;
+  topic.cases = isField(value[6], 'cases', 6) ? CASES_FIELD(value[6], 'the count of cases') : null;
   topic.checks = readChecks(topic.cases, value[7]);
   if (shared.track && topic.cases) topic.present = value[7];
   insist(!topic.cases || shared.terms.oneIn, 'only a calibrated jury counts cases');

@@ -1,5 +1,6 @@
 """A group with topics of questions. `pumps` has earned verdicts and then failed; `fresh` has nothing yet."""
 
+import time
 from typing import Any
 
 import world  # isort: split
@@ -8,6 +9,16 @@ import tracked
 from cluster import Cluster
 
 MARKUP = "<img src=x>1"
+ASSETS = "s0", "s1", "s2<b>"
+
+
+def assets(cluster: Cluster) -> None:
+    tracked.adopt(cluster, "halls", period=3600, checker=f"m{world.SHOWN}")
+    hour = time.strftime("%Y-%m-%dT%H:00:00Z", time.gmtime(time.time() - 7200))
+    rows = [{"topic": "halls", "subject": f"{it}/{hour}", "loglik": {"worn": 0, "sound": -20}} for it in ASSETS]
+    for member in cluster.members:
+        member.post("/v1/evidence?ack=final", rows)
+    cluster.settle()
 
 
 def build(cluster: Cluster) -> dict[str, Any]:
@@ -20,7 +31,9 @@ def build(cluster: Cluster) -> dict[str, Any]:
         tracked.answer(cluster, "pumps", some, say)
     tracked.seal(cluster, "pumps", ["late0", MARKUP])
     tracked.seal(cluster, "pumps", ["open0"], [shown])
-    named = {"decided": "late0", "undecided": "a0", "open": "open0"}
+    assets(cluster)
+    named = {"decided": "late0", "refuted": "c1", "over": "b1", "undecided": "a0", "open": "open0"}
     asked = {name: tracked.read(shown, "pumps", subject)["question"] for name, subject in named.items()}
     url = f"http://{shown.config['api']}"
-    return {"url": url, "token": shown.token, "asked": asked, "binary": cluster.binary, "genesis": cluster.genesis}
+    files = {"binary": cluster.binary, "genesis": cluster.genesis, "directory": shown.directory}
+    return {"url": url, "token": shown.token, "asked": asked, **files}

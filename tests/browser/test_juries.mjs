@@ -132,10 +132,10 @@ pageTest('every view of a jury fits a phone and a desktop, and axe finds nothing
 const TRACKS = 'import json, topics, tracks; print(json.dumps([topics.Group({}).genesis, {it["about"]: it["file"] for it in tracks.vectors()}]))';
 const [tracksGenesis, tracks] = JSON.parse(execFileSync('python3', ['-Bc', TRACKS], { cwd: new URL('../oracle', import.meta.url) }));
 for (const [about, words] of [
-  ['a verdict with {}', /Answerfraud.*If east answers truly.*Of 3,778 answered questions that were fraud, 4 got.*9 verdicts await their answers, and 1 is overdue/],
-  ['no verdict for low_credit', /That there is no verdict.*ReasonToo few answers had confirmed such calls.*If east answers truly/],
+  ['a verdict with {}', /Answerfraud.*It has said “fraud”.*Of 3,778 checked questions that were fraud, it called 4 .*if east answers truly.*9 verdicts await their answers, and 1 is overdue/],
+  ['no verdict for low_credit', /That there is no verdict.*ReasonToo few answers had confirmed such calls.*if east answers truly/],
   ['an open question', /The question is still open/],
-  ['a table of questions', /5 cases, 2 of them decided.*If east answers truly.*=1Undecidedlow credit/],
+  ['a table of questions', /5 cases, 2 of them decided.*if east answers truly.*=1Undecidedlow credit/],
 ]) {
   pageTest(`${about} is received with its record, and not as a jury’s`, async (page) => {
     await load(page, '#/');

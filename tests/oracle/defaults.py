@@ -16,6 +16,7 @@ from typing import Any
 import checks
 import claims
 import dockets
+import stakes
 import tracks
 from claims import ABSENCE, DECIDE_AT, GROUP, LIST, SUBJECT, UNKNOWN, promised
 from dockets import SECONDS
@@ -53,7 +54,9 @@ def verdicts() -> Iterator[Row]:
     yield from refused(
         "a topic's question without credit", questions["no verdict for low_credit"], "NO_VERDICT valid-only"
     )
-    yield row("a topic's question at 1 in 20", questions["a verdict with {}"])
+    lone, unnamed = questions["a verdict with {}"], "CHECKER_NOT_NAMED checker"
+    yield from refused("a topic's question at 1 in 20", lone, unnamed, {"checker": "east"})
+    yield row("a lone checker's verdict, with others named", lone, unnamed, checker="eas", allow_refuted=True)
     yield row("a jury's case at 1 in 20", dockets.logged())
 
 
@@ -127,7 +130,27 @@ def bounds() -> Iterator[Row]:
     )
 
 
+def presents() -> Iterator[Row]:
+    """The verdict is "fraud". Two of three checkers make an answer."""
+    waived, ended, broken = {"allow_refuted": True}, "RECORD_ENDED allow-refuted", "BOUND_BROKEN allow-broken-bound"
+    yield row("a verdict with stakes, a year later", stakes.logged(), age=365 * DAY)
+    yield from refused("a contradicted verdict", stakes.logged(answers={}), "CONTRADICTED allow-refuted", waived)
+    yield row("a confirmed verdict", stakes.logged(answers={"rows": f"{stakes.ROWS[1]}\n".encode()}))
+    yield from refused("a verdict of an ended topic", stakes.ended("other"), ended, waived)
+    yield from refused("a verdict of an ended record", stakes.logged({"began": 8}), ended, waived)
+    over = {"legit_wrong": 60, "fraud_mistaken": 60}
+    yield from refused("a verdict whose rival is over", stakes.logged(over), broken, {"allow_broken_bound": True})
+    yield row("a verdict whose rival is over, with the other waiver", stakes.logged(over), broken, **waived)
+    own = {"fraud_wrong": 300, "legit_mistaken": 300}
+    yield row("a verdict whose own truth is over", stakes.logged(own))
+    for about, changes, refusal in ("as it is", {}, ""), ("over", own, broken), ("ended", {"began": 8}, ended):
+        file = dockets.with_rows(
+            stakes.logged(changes | {"sealed": 5}, before=dockets.hashes(tracks.ROWS)[-2]), tracks.ROWS
+        )
+        yield row(f"a table of both outcomes, with its record {about}", file, refusal, "table")
+
+
 if __name__ == "__main__":
-    rows = [*verdicts(), *promises(), *ages(), *tables(), *bounds()]
+    rows = [*verdicts(), *promises(), *ages(), *tables(), *bounds(), *presents()]
     vectors = {"genesis": GROUP.genesis, "absent": UNKNOWN, "rows": rows}
     Path(sys.argv[1]).write_text(json.dumps(vectors), encoding="utf-8")

@@ -27,18 +27,20 @@ static uint64_t defaults_number(const json_t *object, const char *key) {
 
 static struct credimus_reliance defaults_reliance_of(const json_t *row) {
     static const char *const kinds[] = {"belief", "absence", "list", "table", "spot_check"};
-    static const char *const waivers[] = {"valid_only", "allow_unpromised", "allow_partial", "allow_broken_bound"};
+    static const char *const waivers[] = {"valid_only", "allow_unpromised", "allow_partial", "allow_broken_bound",
+                                          "allow_refuted"};
     const json_t *terms = json_object_get(row, "terms");
     struct credimus_reliance reliance = {.size = sizeof reliance, .now_us = defaults_number(row, "now") * 1000000};
     struct credimus_demand *demand = &reliance.inquiry.demand;
     while (strcmp(kinds[demand->kind], defaults_text(row, "claim")) != 0) demand->kind++;
-    for (uint32_t i = 0; i < 4; i++) reliance.waivers |= (uint32_t)defaults_number(terms, waivers[i]) << i;
+    for (uint32_t i = 0; i < 5; i++) reliance.waivers |= (uint32_t)defaults_number(terms, waivers[i]) << i;
     if (demand->kind == CREDIMUS_ABSENCE) demand->subject = defaults_text(vectors, "absent");
     if (defaults_number(terms, "max_age") > 0)
         demand->not_before_us = reliance.now_us - defaults_number(terms, "max_age") * 1000000;
     demand->policy.min_probability = defaults_text(terms, "min_probability");
     reliance.inquiry.one_in = (uint32_t)defaults_number(terms, "one_in");
     reliance.inquiry.allows_independent = (uint32_t)defaults_number(terms, "allow_independent");
+    reliance.checkers = defaults_text(terms, "checker");
     return reliance;
 }
 
@@ -81,7 +83,7 @@ static void test_a_reliance_that_is_not_understood_is_misuse(void **state) {
     assert_int_equal(defaults_rely(row, &wrong[0], &judgement), CREDIMUS_HOLDS);
     wrong[0].size = 0;
     wrong[1].now_us = 0;
-    wrong[2].waivers |= 16;
+    wrong[2].waivers |= 32;
     for (size_t i = 0; i < 3; i++) assert_int_equal(defaults_rely(row, &wrong[i], &judgement), CREDIMUS_MISUSE);
     assert_int_equal(defaults_rely(row, NULL, &judgement), CREDIMUS_MISUSE);
 }
