@@ -134,7 +134,7 @@ class Http:
 
     def results(self, items: list[Item], after: int) -> Callable[[], int]:
         path = f"/v1/topics/{TOPIC}/table?after={after}"
-        return lambda: len(credimus.verify_table(self.get(path), self.trust, topic=TOPIC, after=after))
+        return lambda: len(credimus.verify_table(self.get(path), self.trust, topic=TOPIC, after=after, checker="m0"))
 
     def answer(self, items: list[Item]) -> Callable[[], int]:
         rows = [{"subject": it.subject, "truth": it.truth} for it in items]
@@ -186,12 +186,14 @@ class Command:
     def results(self, items: list[Item], after: int) -> Callable[[], int]:
         def gate() -> int:
             words = [self.cluster.binary, "gate", self.home, items[0].subject, "--topic", TOPIC, *self.trust, "--any"]
+            words += ["--checker", "m0"]
             return subprocess.run(words, capture_output=True, check=False).returncode in (0, 3)  # 3: undecided
 
         def table() -> int:
             where = ("--topic", TOPIC, "--after", str(after))
             self.cluster.run("certificate", self.home, *where, "-o", self.certificate)
-            return self.cluster.run("verify", self.certificate, *self.trust, *where, "--format", "csv").count("\n") - 1
+            wanted = "--checker", "m0", "--format", "csv"
+            return self.cluster.run("verify", self.certificate, *self.trust, *where, *wanted).count("\n") - 1
 
         return gate if len(items) == 1 else table
 
@@ -206,7 +208,7 @@ class C:
     """libcredimus-client through ctypes, which adds microseconds to a call."""
 
     # As in <credimus/client.h>.
-    OPTIONS, QUESTION, READING = struct.Struct("N5PIQ"), struct.Struct("N4PQ4I"), struct.Struct("N4PQI0Q")
+    OPTIONS, QUESTION, READING = struct.Struct("N5PIQP"), struct.Struct("N4PQ4I"), struct.Struct("N4PQI0Q")
     BATCH, FOLLOWING, RESULT = struct.Struct("N2PNP9N"), struct.Struct("NP32sI3P"), struct.Struct("NQ4I32s401s129s0Q")
     COMMITTED, FINAL, ID_BYTES, PATIENCE_MS = 0, 2, 16, 60_000
 
@@ -216,7 +218,7 @@ class C:
         self.library.credimus_client_error.restype = ctypes.c_char_p
         self.kept: list[ctypes.Array[ctypes.c_char]] = []
         home = self.keep(cluster.members[0].directory.encode())
-        options = self.OPTIONS.pack(self.OPTIONS.size, home, 0, 0, 0, 0, self.PATIENCE_MS, 0)
+        options = self.OPTIONS.pack(self.OPTIONS.size, home, 0, 0, 0, 0, self.PATIENCE_MS, 0, self.keep(b"m0"))
         assert self.library.credimus_client_open(options, ctypes.byref(self.client)) == 0
         self.topic, self.hypotheses = self.keep(TOPIC.encode()), self.texts(HYPOTHESES)
 
@@ -304,7 +306,7 @@ class Python:
         return lambda: self.member.tell_questions(TOPIC, subjects, rows, hypotheses=HYPOTHESES, ack="final").accepted
 
     def results(self, items: list[Item], after: int) -> Callable[[], int]:
-        return lambda: sum(1 for _ in self.member.results(TOPIC, self.trust, after))
+        return lambda: sum(1 for _ in self.member.results(TOPIC, self.trust, after, checker="m0"))
 
     def answer(self, items: list[Item]) -> Callable[[], int]:
         truths = {it.subject: it.truth for it in items}

@@ -1,5 +1,6 @@
 """What the group's present state refutes passes no reader by default, and each refusal names its waiver."""
 
+import csv
 import json
 import pathlib
 
@@ -50,6 +51,19 @@ def a_contradicted_verdict_is_refused(cluster: Cluster) -> None:
     gate(cluster, "b2", *NAMED)
 
 
+def partners_list_the_answers(cluster: Cluster) -> None:
+    home = cluster.members[2].directory
+    seal(cluster, "pumps", [" =1+2"])
+    rows = list(csv.DictReader(cluster.run("export", home, "--topic", "pumps", "--format", "csv").splitlines()))
+    said = {it["subject"]: (it["outcome"], it["answer"], it["answered_by"]) for it in rows}
+    assert (said["a1"], said["b2"], said["b3"]) == (("", "sound", "m0"), ("worn", "worn", "m0"), ("sound", "", ""))
+    assert list(said)[-1] == "' =1+2" and len(said) == 1081
+    lines = cluster.run("watch", home, *trust(cluster), "--answers", "--once", "--after", "start").splitlines()
+    last = json.loads(lines[-1])
+    assert [last[it] for it in ("subject", "answer", "earlier", "answered_by")] == ["b2", "worn", "sound", ["m0"]], last
+    assert len(lines) == 1003 and 1000 <= cluster.run("show", home).count("\n") < 1010
+
+
 def a_record_over_its_bound_stops_the_rivals(cluster: Cluster) -> None:
     answer(cluster, "pumps", subjects("b", 80)[1:-2:2], rival_of)
     for said in (gate(cluster, "b79", *NAMED, expect=3), table(cluster, *NAMED, expect=3)):
@@ -77,6 +91,7 @@ with Cluster(4) as group:
     for test in (
         a_lone_checker_must_be_named,
         a_contradicted_verdict_is_refused,
+        partners_list_the_answers,
         a_record_over_its_bound_stops_the_rivals,
         an_ended_record_is_refused,
     ):

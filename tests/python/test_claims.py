@@ -179,7 +179,7 @@ class Claims(unittest.TestCase):
 
     def test_a_question_meets_demands_by_its_record(self) -> None:
         file = CLAIMS["tracks"][0]["file"].encode()
-        self.assertIn("\nIf east answers truly", verify(file, GENESIS, one_in=20, min_accuracy="0.875").explain())
+        self.assertIn("if east answers truly", verify(file, GENESIS, one_in=20, min_accuracy="0.875").explain())
         for demand in {"one_in": 21}, {"min_accuracy": "0.876"}, {"min_probability": "0.01"}:
             self.assertRaises(UnexpectedVerdict, verify, file, GENESIS, **demand)
 

@@ -115,8 +115,8 @@ class Command(unittest.TestCase):
             said, text = json.loads(self.verify(case["file"], "--json").stdout), self.verify(case["file"]).stdout
             names = "answered", "wrong", "right", "mistaken", "overdue", "forfeited", "credit"
             self.assertEqual([[it[name] for name in names] for it in said["record"]["hypotheses"]], case["counts"])
-            self.assertIn("  If east answers truly, then", text)
-            self.assertRegex(text, r"Of 3,778 answered questions that were fraud, 40?0? got a wrong verdict")
+            self.assertIn("if east answers truly", text)
+            self.assertRegex(text, r"Of 3,778 checked questions that were fraud, it called 40?0? ")
             self.assertNotRegex(text + " ".join(said), "odds|jury|ballot|probability 0")
             if "rows" in case:
                 self.assertEqual([[it["subject"], it["outcome"], it["reason"]] for it in said["cases"]], case["rows"])
