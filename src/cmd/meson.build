@@ -18,7 +18,7 @@ cmd_library_sources = files(
   'try/processes.c', 'try/quorum.c', 'try/testnet.c', 'try/testnet_up.c',
   # Found a group and change its members.
   'group/card.c', 'group/fingerprint.c', 'group/group.c', 'group/group_about.c', 'group/joining.c', 'group/key.c',
-  'group/member.c', 'group/member_learn.c', 'group/moving.c',
+  'group/member.c', 'group/member_learn.c', 'group/member_roles.c', 'group/moving.c',
   # Set up a machine by its role.
   'setup/reporting.c', 'setup/spared.c',
   'setup/restoring.c', 'setup/revival.c', 'setup/signs.c',

@@ -10,6 +10,7 @@
 #include "cmd/client/rules.h"
 #include "cmd/client/succession.h"
 #include "cmd/command.h"
+#include "cmd/group/member_roles.h"
 #include "cmd/group/moving.h"
 #include "cmd/options.h"
 #include "cmd/spot/group/lapse.h"
@@ -330,6 +331,7 @@ static int member_propose(const struct invocation *invocation, struct client *cl
     const char *named = reply_text(request, "member", NULL);
     if (named != NULL && !invocation->json)
         lapse_warn_of_member(client, named, json_object_get(request, "key") != NULL);
+    if (!invocation->json) member_roles_warn(client, request);
     struct reply before = {0};
     const json_t *rules = invocation->json ? NULL : json_object_get(request, "rules");
     if (rules != NULL) code = member_get(client, "/v1/members", &before);
