@@ -1,7 +1,8 @@
 /* Fuzz target: a docket's row, position or entry that is accepted is written again byte for byte, and a table that holds has
  * one row for each case of its range, of which the last is its verdict. So is a track record, which allows no verdict beyond its bound.
- * No signature guards them here. */
+ * So are a period's subject, and an answer's row and record. No signature guards them here. */
 #include "fuzz_wire.h"
+#include "verifier/answers.h"
 #include "verifier/table.h"
 #include "verifier/tracked.h"
 
@@ -105,6 +106,56 @@ static void fuzz_docket_table(struct slice file) {
     require(number == table.until.number && table.calls.rest.bytes == 0);
 }
 
+static void fuzz_docket_period(struct slice subject) {
+    const struct period period = {.length_s = 60, .offset_s = 30};
+    struct slice asset;
+    uint64_t start_us;
+    if (period_subject_read(period, subject, &asset, &start_us) != STATUS_OK) return;
+    struct writer writer = writer_for(subject.bytes);
+    period_subject_put(&writer, asset, start_us);
+    require_same(&writer, subject);
+}
+
+static void fuzz_docket_answer(struct slice bytes) {
+    struct answer_row row;
+    struct answer_record record;
+    const bool is_row = answer_row_read(bytes, HYPOTHESES_MIN + 1, &row) == STATUS_OK;
+    if (!is_row && answer_record_read(bytes, &record) != STATUS_OK) return;
+    struct writer writer = writer_for(bytes.bytes);
+    if (is_row)
+        answer_row_put(&writer, &row);
+    else
+        answer_record_put(&writer, &record);
+    require_same(&writer, bytes);
+}
+
+/* The rows of a list that holds lead from its start to its end. */
+static void fuzz_docket_answers(struct slice file) {
+    static uint8_t scratch[CERTIFICATE_BYTES_MAX];
+    static struct certificate certificate;
+    const struct checkpoint checkpoint = {.size = 1};
+    struct record_topic topic;
+    struct track_present present;
+    struct verified_answers answers;
+    struct verified_answer answer;
+    if (certificate_read(file, scratch, sizeof scratch, &certificate) != STATUS_OK ||
+        record_topic_read(certificate.tries.topic, &topic) != STATUS_OK ||
+        track_present_of(&topic, &present) != STATUS_OK || certificate.claim != CLAIM_ANSWERS ||
+        verify_answers(&certificate, &checkpoint, &topic, present.answers, &answers) != STATUS_OK)
+        return;
+    while (verified_answer_next(&answers, &answer)) require(answer.row.answer != TRACK_NONE);
+    require(answers.rows.bytes == 0 && answers.after.number == answers.until.number &&
+            hash_equal(&answers.after.hash, &answers.until.hash));
+}
+
+static void fuzz_docket_present(struct slice leaf) {
+    struct record_topic topic;
+    struct track_present present;
+    if (record_topic_read(leaf, &topic) == STATUS_OK && track_present_of(&topic, &present) == STATUS_OK)
+        require(present.record.hypotheses_count == topic.terms.hypotheses_count &&
+                track_record_valid(&present.record) == STATUS_OK);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     const struct slice input = slice_of(data, bytes);
     struct record_belief verdict;
@@ -114,5 +165,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     fuzz_docket_position(input);
     (void)fuzz_docket_verdict(input, &verdict);
     fuzz_docket_table(input);
+    fuzz_docket_period(input);
+    fuzz_docket_answer(input);
+    fuzz_docket_answers(input);
+    fuzz_docket_present(input);
     return 0;
 }
