@@ -32,6 +32,15 @@ def all_find_worn(members: list[Calls], subjects: list[str]) -> None:
         members[0].member.cluster.settle()
 
 
+def see_the_rival(members: list[Calls]) -> None:
+    """No verdict comes before the other hypothesis has been the answer so often."""
+    subjects = [f"s{i}" for i in range(20)]
+    for calls in members:
+        calls.report(NAMES, ([subject, -9, 0] for subject in subjects), FINAL)
+    members[0].member.cluster.settle()
+    assert members[0].answer([subject, "sound"] for subject in subjects).counts["accepted"] == len(subjects)
+
+
 def check_earning(members: list[Calls]) -> str:
     """Returns the position after it."""
     checker, subjects = members[0], ['=a "b" \\ \u00e4', *(f"p{i}" for i in range(59))]
@@ -58,22 +67,24 @@ def check_earning(members: list[Calls]) -> str:
     assert (said.code, said.counts["accepted"]) == (0, 60), said
     assert checker.answer([["p0", "worn"]]).counts == {"repeated": 1}
 
+    see_the_rival(members)
+    before = members[3].results(first[-1][-1], 20)[-1][-1]
     all_find_worn(members, ["earned"])
-    got = members[3].follow(first[-1][-1], one_in=20, wait_ms=1000 * WATCHDOG_S)
+    got = members[3].follow(before, one_in=20, wait_ms=1000 * WATCHDOG_S)
     assert [row[:4] for row in got.rows] == [["earned", "worn", "", "0"]], got
     assert got.followed[:2] == [got.rows[0][-1], "m0"] and int(got.followed[2]) > 0
-    weak = members[3].follow(first[-1][-1], one_in=21)
-    assert (weak.code, weak.rows, weak.followed[0]) == (UNEXPECTED, [], first[-1][-1]), weak
+    weak = members[3].follow(before, one_in=21)
+    assert (weak.code, weak.rows, weak.followed[0]) == (UNEXPECTED, [], before), weak
     assert members[3].follow("now").followed[0] == got.followed[0]
     return got.followed[0]
 
 
 def check_commands(cluster: Cluster) -> None:
     home, file = cluster.members[1].directory, f"{cluster.directory}/saved.cert"
-    trust = "--topic", "pumps", "--genesis", cluster.genesis
+    trust = "--topic", "pumps", "--genesis", cluster.genesis, "--checker", "m0"
     said = cluster.run("gate", home, "earned", *trust, "--expect", "worn", "--one-in", "20", "-o", file)
-    assert "If m0 answers truly" in said and "Of 60 answered questions that were worn, 0 got" in said, said
-    assert Path(file).read_text().startswith("credimus/certificate/8\n")
+    assert "if m0 answers truly" in said and "Of 60 checked questions that were worn, it called 0 sound" in said, said
+    assert Path(file).read_text().startswith("credimus/certificate/9\n")
     said = json.loads(cluster.run("gate", home, "earned", *trust, "--any", "--json"))
     assert (said["outcome"], said["reason"], said["record"]["checker"]) == ("worn", None, "m0"), said
     assert "too few answers had confirmed" in cluster.run("gate", home, "p3", *trust, "--any", expect=3)
@@ -87,7 +98,7 @@ def check_commands(cluster: Cluster) -> None:
         assert f"\n  {words}" in cluster.run("verify", file, *trust, "--subject", subject, "--valid-only")
     cluster.run("certificate", home, "--topic", "pumps", "--after", "0", "-o", file)
     rows = cluster.run("verify", file, *trust, "--one-in", "20", "--format", "csv").splitlines()
-    assert (len(rows), rows[2], rows[-1]) == (62, "p0,undecided,,low_credit,4", "earned,decided,worn,,4"), rows
+    assert (len(rows), rows[2], rows[-1]) == (82, "p0,undecided,,low_credit,4", "earned,decided,worn,,4"), rows
     assert "ballots" in cluster.run("certificate", home, "--topic", "pumps", "--ballots", "-o", file, expect=1)
 
 
@@ -176,8 +187,9 @@ def check_waiting_max(cluster: Cluster) -> None:
     members, known = adopt(cluster, "few", **QUESTIONS, waiting_max=2), [f"k{i}" for i in range(50)]
     all_find_worn(members, known)
     members[0].answer([subject, "worn"] for subject in known)
+    see_the_rival(members)
     all_find_worn(members, ["a", "b", "c"])
-    assert members[0].follow(capacity=52).rows[-1][:3] == ["b", "worn", ""]
+    assert members[0].follow(capacity=72).rows[-1][:3] == ["b", "worn", ""]
     assert members[0].follow().rows[-1][:3] == ["c", "", "too_many_waiting"]
 
 

@@ -58,8 +58,8 @@ def check_proposing(cluster: Cluster) -> None:
         and "one-in 10" in said
         and "jury" not in said
     ), said
-    assert "begins a new record" in say(
-        cluster, "topic", "propose", cluster.members[0].directory, "pumps", "--checker", "m1"
+    assert "begin a new record" in say(
+        cluster, "topic", "propose", cluster.members[0].directory, "pumps", "--checker", "m1", "--new-record"
     )
     cluster.run("topic", "vote", cluster.members[0].directory, "pumps", "none")
     cluster.settle()
@@ -81,7 +81,7 @@ def check_telling(cluster: Cluster) -> None:
     assert "favours worn, by 8.00 nats" in said and "Waiting for the reports of m1, m2, m3" in said, said
     seal(cluster, "pumps", ["=one,0"], cluster.members[1:])
     said = say(cluster, "show", *tell[1:])
-    assert "since too few answers had confirmed" in said and "a credit of 50" in said, said
+    assert "since too few answers had confirmed" in said and "a credit of 20" in said, said
     assert not [word for word in ("odds", "ballot", "jury", "%", "calibrat") if word in said], said
 
 
@@ -177,13 +177,9 @@ def check_answering(cluster: Cluster) -> None:
     assert "a table of verdicts" in say(cluster, *answer, "--from", verdicts, expect=1)
     assert "1 given before" in say(cluster, *answer, "--from", verdicts, "--column", "truth=outcome")
     rows = [f"{one},{rival_of(one)}" for one in subjects("q", 120)[4:]]
-    said = say(
-        cluster,
-        *answer,
-        "--from",
-        write(cluster, "t.csv", "id,truth", "nobody,worn", "q2,rusty", "q3,worn", "q3,sound", *rows),
-        expect=1,
-    )
+    slipped = write(cluster, "t.csv", "id,truth", "nobody,worn", "q2,rusty", "q3,worn", "q3,sound", *rows)
+    assert "contradict 116 of 116 calls, so none was sent" in say(cluster, *answer, "--from", slipped, expect=1)
+    said = say(cluster, *answer, "--from", slipped, "--contradict", expect=1)
     for words in (
         "t.csv:2: nobody: no such question",
         't.csv:3: q2: truth: "rusty"',
@@ -191,8 +187,6 @@ def check_answering(cluster: Cluster) -> None:
         "t.csv:5: q3: ",
         "116 answers accepted",
         "4 refused",
-        "contradict 116 of 116 calls",
-        "--correct",
     ):
         assert words in said, said
     mended = "subject,truth\n" + "".join(f"{one},{truth_of(one)}\n" for one in subjects("q", 120))
@@ -219,11 +213,9 @@ def check_showing(cluster: Cluster) -> None:
     cluster.settle()
     reader, report = cluster.members[2].directory, pathlib.Path(cluster.directory, "record.html")
     said = cluster.run("record", reader, *TOPIC, "--report", str(report))
-    assert "If m0 answers truly" in said and "Of 61 answered questions that were worn, 0 got a wrong verdict" in said, (
-        said
-    )
+    assert "if m0 answers truly" in said and "Of 61 checked questions that were worn, it called 0 sound" in said, said
     assert "<svg" in report.read_text(encoding="utf-8") and "m3" in report.read_text(encoding="utf-8")
-    assert json.loads(cluster.run("record", reader, *TOPIC, "--json"))["answers"] == 120
+    assert json.loads(cluster.run("record", reader, *TOPIC, "--json"))["answers"] == 121
     assert "not a topic of questions" in cluster.run("record", reader, "--topic", "threats", expect=1)
     for command in "status", "members":
         assert "topic pumps: 0 of 121 questions decided, at 1 in 10; 121 answered, 0 due" in say(

@@ -32,7 +32,7 @@ def check_proposals(cluster: Cluster) -> None:
         ({"cap": 2}, "cap: a topic"),
         ({"by_class": True}, "by_class: a topic"),
         ({"min_support": 2}, "min_support: a"),
-        ({"checkers": ["m0"]}, "checkers: a topic"),
+        ({"checkers": ["m0"]}, "a lone checker gives every answer"),
         ({"deadline": 0}, "deadline: "),
         ({"answer_within": 0.5}, "answer_within: "),
         ({"waiting_max": 0}, "waiting_max: "),
@@ -42,10 +42,7 @@ def check_proposals(cluster: Cluster) -> None:
         ({"kind": "jury"}, "checker: a jury has no"),
     ]:
         assert words in refusal(member, path, TERMS | terms), terms
-    for field in "checker", "hypotheses":
-        assert f"MISSING: {field}: " in refusal(
-            member, path, {name: value for name, value in TERMS.items() if name != field}
-        )
+    assert "MISSING: hypotheses: " in refusal(member, path, {"kind": "question"})
     adopt(cluster, "pumps")
     topic = member.get("/v1/topics/pumps")
     assert [topic[name] for name in ("kind", "checker", "check_one_in", "answer_within", "waiting_max")] == [
@@ -53,7 +50,7 @@ def check_proposals(cluster: Cluster) -> None:
         "m0",
         1,
         604800,
-        1000,
+        None,
     ]
     assert [topic["terms"][name] for name in ("one_in", "window", "deadline")] == [
         20,
@@ -61,8 +58,8 @@ def check_proposals(cluster: Cluster) -> None:
         86400,
     ] and "warning" not in topic
     assert "end this one and propose it anew" in refusal(member, path, {"hypotheses": ["sound", "worn"]})
-    for terms, is_new in ({"one_in": 10}, True), ({"checker": "m1"}, True), ({"waiting_max": 5}, False):
-        assert ("begins a new record" in member.post(path, terms).get("warning", "")) == is_new
+    for terms, is_new in ({"one_in": 10}, False), ({"new_record": True}, True), ({"checker": "m1"}, False):
+        assert ("begin a new record" in (said := member.post(path, terms)).get("warning", "")) == is_new, (terms, said)
     member.post(path, {"withdraw": True})
     assert member.get("/v1/juries")["juries"] == []
 
@@ -162,7 +159,6 @@ def check_bad_answers(cluster: Cluster) -> None:
     assert errors(answer(cluster, "pumps", ["bad2"], rival_of)) == [(0, "ANSWERED")]
     assert answer(cluster, "pumps", ["bad2"], rival_of, correct=True)["contradicted"] == 1
     assert [one["answered"] for one in record(checker, "pumps")["hypotheses"]] == [0, 1]
-    assert answer(cluster, "pumps", ["bad2"], correct=True)["accepted"] == 1
     seal(cluster, "pumps", ["open0"], cluster.members[2:])
 
 
@@ -171,8 +167,8 @@ def check_answer_in_flight(cluster: Cluster) -> None:
     for member in cluster.members[2:]:
         member.kill(signal.SIGTERM)
     assert checker.post(path, {"answers": [{"subject": "bad3", "truth": "sound"}]})["accepted"] == 1
-    assert checker.post(path, {"answers": [{"subject": "bad2", "truth": "sound"}], "correct": True})["accepted"] == 1
-    undone = checker.post(path, {"answers": [{"subject": "bad2", "truth": "worn"}], "correct": True})
+    assert checker.post(path, {"answers": [{"subject": "bad2", "truth": "worn"}], "correct": True})["accepted"] == 1
+    undone = checker.post(path, {"answers": [{"subject": "bad2", "truth": "sound"}], "correct": True})
     assert errors(undone) == [(0, "ANSWERED")], "the state has this answer, but won't keep it"
     for _ in range(2):
         assert (
@@ -190,14 +186,14 @@ def check_answer_in_flight(cluster: Cluster) -> None:
         member.start()
     cluster.await_links(cluster.members)
     cluster.settle()
-    assert answer(cluster, "pumps", ["bad2"], correct=True)["accepted"] == 1
+    assert answer(cluster, "pumps", ["bad2"], correct=True)["repeated"] == 1
     assert [one["answered"] for one in record(checker, "pumps")["hypotheses"]] == [1, 1]
 
 
 def check_earning(cluster: Cluster) -> None:
     reader, first = cluster.members[1], subjects("first", 120)
     seal(cluster, "pumps", first)
-    assert "worn has 1, sound has 1" in causes(reader, "pumps")["track_no_credit"]
+    assert "worn has -2, sound has 1" in causes(reader, "pumps")["track_no_credit"]
     assert 'credimus_cause{cause="track_no_credit"} 1' in reader.metrics()
     listed = due(reader, "pumps", 7)
     assert listed == due(reader, "pumps") and len(listed) == record(reader, "pumps")["due"] == 124
@@ -264,7 +260,7 @@ def check_broken_sensor(cluster: Cluster) -> None:
     assert "WITH THE ANSWERS (only a note)" in cluster.run("status", reader.directory)
     for say, shown in (rival_of, "sound"), (lambda _: None, "?"), (truth_of, "worn"):
         answer(cluster, "broken", ["broken0"], say, correct=True)
-        assert f"has answered: {shown}\n" in cluster.run("show", reader.directory, "broken0", "--topic", "broken")
+        assert f"has answered: {shown} (m0: {shown})\n" in cluster.run("show", reader.directory, "broken0", "--topic", "broken")
     stuck = [one for one in subjects("stuck", 4000) if truth_of(one) == "worn" or one.endswith("1")]
     cluster.members[2].post(
         "/v1/evidence?ack=committed", [report("broken", one) | {"loglik": {"worn": 0, "sound": -9}} for one in stuck]

@@ -4,6 +4,7 @@ says of the present.
 usage: test_track_votes.py TOPIC_DRIVER
 """
 
+import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -12,7 +13,7 @@ from typing import Any
 
 from cluster import Cluster, Member
 from topic_calls import Calls
-from tracked import NAMES, due, read, record, refusal, rival_of, seal, subjects, truth_of
+from tracked import NAMES, due, read, record, refusal, report, rival_of, seal, subjects, truth_of
 
 sys.path.insert(0, str(Path(__file__).parent.parent / "oracle"))
 import verifier
@@ -44,8 +45,8 @@ def proven(member: Member, path: str) -> verifier.Claim:
 
 
 def has_expired(member: Member, subject: str) -> bool:
-    """A group's clock goes on only with its blocks."""
-    member.post("/v1/evidence?ack=final", [{"topic": "threats", "subject": f"{time.time()}.example", "llr": 1}])
+    """An answered question leaves only in a block that is made for another reason."""
+    member.post("/v1/evidence?ack=final", report("pumps", f"{time.monotonic_ns()}"))
     return "answer" not in read(member, "pumps", subject)
 
 
@@ -100,7 +101,8 @@ def check_list(cluster: Cluster) -> None:
         position = rows[after - 1]["position"] if after else "0"
         assert listed(m0, "pumps", f"after={position}&limit={limit}")["answers"] == rows[after : after + limit]
         got = Calls(m1, "pumps").call("answers", position, limit, 0)
-        wanted = [[it["subject"], it["answer"], " ".join(it["checkers"]), it["position"]] for it in rows[after:][:limit]]
+        page = rows[after : after + limit]
+        wanted = [[it["subject"], it["answer"], " ".join(it["checkers"]), it["position"]] for it in page]
         assert [[*row[:2], *row[3:]] for row in got.rows] == wanted and got.code == (0 if wanted else TIMEOUT), got
         assert len(proven(m3, f"/v1/topics/pumps/answers/table?after={after}&limit={limit}").answers) == len(wanted)
     for position in "303", "7-00000000":
@@ -153,7 +155,11 @@ def check_periods(cluster: Cluster) -> None:
     assert [topic["period"], topic["period_offset"], topic["roles"]["stations"]] == [3600, 1800, ["m0", "m1", "m2"]]
     assert [float(m0.get(f"/v1/topics/{name}")["terms"]["window"]) for name in ("hourly", "quick")] == [600, 30]
     nothing = {"topic": "hourly", "loglik": dict.fromkeys(NAMES, 0)}
-    for subject, words in ("monday", "like 20"), ("2020-01-01T12:00:00Z", "WANTS_PERIOD"), ("p/2999-01-01T00:30:00Z", "lies ahead"):
+    for subject, words in [
+        ("monday", "like 20"),
+        ("2020-01-01T12:00:00Z", "WANTS_PERIOD"),
+        ("p/2999-01-01T00:30:00Z", "lies ahead"),
+    ]:
         assert words in (said := refusal(m0, "/v1/evidence", nothing | {"subject": subject})), said
     report = nothing | {"subject": "pump-7/2020-01-01T12:30:00Z"}
     assert refusal(cluster.members[3], "/v1/evidence", report).startswith("NOT_STATION")
@@ -165,9 +171,20 @@ def check_periods(cluster: Cluster) -> None:
     assert "keeps its kind" in refusal(m0, "/v1/topics/hourly/proposals", {"period": 7200})
 
 
+def check_warnings(cluster: Cluster) -> None:
+    def warnings(name: str) -> str:
+        command = [cluster.binary, "member", "propose", cluster.members[0].directory, "remove", name]
+        return subprocess.run(command, capture_output=True, text=True, check=True).stderr
+
+    propose(cluster, "quick", "--checker", "m1")
+    assert "the topic quick takes 1 of its checkers, and after this change it has 0" in warnings("m1")
+    assert "the topic" not in warnings("m3")
+
+
 with Cluster(4) as group:
     check_refused_terms(group.members[0])
     check_votes(group)
     check_list(group)
     check_present(group)
     check_periods(group)
+    check_warnings(group)

@@ -38,8 +38,10 @@ KEY, ID = sha256(b"fraud"), id_of("a.png")
 QUESTION = tracks.QUESTION | {"id": ID, "record": RECORD}
 ROWS = [
     f"{id_of(subject).hex()}\t{said}\t{SECONDS}\teast\twest"
-    for subject, said in [("b", "2\t-\toutage\t-"), ("a.png", "5\t1\t1\t-"), ("a.png", "5\t1\t0\t1"), ("b", "2\t-\t?\toutage")]
-]
+    for subject, said in [
+        ("b", "2\t-\toutage\t-"), ("a.png", "5\t1\t1\t-"), ("a.png", "5\t1\t0\t1"), ("b", "2\t-\t?\toutage"),
+    ]
+]  # fmt: skip
 SUBJECTS = "b", "a.png", "", "b"
 ANSWERS = {
     "kind": 26, "name": "fraud", "since": 2, "number": 1, "previous": 0, "skip": 0, "before": 0, "hash": ZEROS,
