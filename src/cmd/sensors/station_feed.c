@@ -14,6 +14,7 @@
 #include "cmd/sensors/datalog_options.h"
 #include "import/pipe.h"
 #include "learning/stored.h"
+#include "text/scan.h"
 
 enum { STATION_FRAME_BYTES = 65536, STATION_RECORD_BYTES_MAX = 1024, STATION_TICK_MS = 100, STATION_IDLE_MS = 2000 };
 /* A pipe is live once it has brought a reading from the last day. One that ends before that was a file of the past. */
@@ -169,17 +170,21 @@ static bool station_feed_is_recent(const struct datalog *log) {
     return log->newest_us + STATION_RECENT_US > command_wall_us();
 }
 
-/* A live station goes on after a bad line. */
-static enum status station_feed_take_line(struct station_feed *feed, const char *name, char *line, size_t bytes) {
-    struct datalog *log = &feed->options.log;
-    struct blame blame = {0};
-    const enum status status = datalog_read_line(log, line, bytes, &blame);
+/* A live station goes on after a bad line. A file of the past is refused. */
+static enum status station_feed_pass_line(struct datalog *log, const char *name, enum status status,
+                                          const struct blame *blame) {
     if (status == STATUS_OK) return status;
-    if (log->take == NULL && log->newest_us > 0)
-        return input_refuse(log->importer, name, status, &blame, "; nothing was sent");
-    left_outs_add(&log->left_out, "its line can't be read", 1, "line %" PRIu64 " (%s%s%s)", blame.line, blame.path,
-                  blame.path[0] != '\0' ? ": " : "", blame.text);
+    if (log->take == NULL && log->newest_us > 0 && !station_feed_is_recent(log))
+        return input_refuse(log->importer, name, status, blame, "; nothing was sent");
+    left_outs_add(&log->left_out, "its line can't be read", 1, "line %" PRIu64 " (%s%s%s)", blame->line, blame->path,
+                  blame->path[0] != '\0' ? ": " : "", blame->text);
     return STATUS_OK;
+}
+
+static enum status station_feed_take_line(struct station_feed *feed, const char *name, char *line, size_t bytes) {
+    struct blame blame = {0};
+    const enum status status = datalog_read_line(&feed->options.log, line, bytes, &blame);
+    return station_feed_pass_line(&feed->options.log, name, status, &blame);
 }
 
 /* Takes the complete lines. One that is too long is dropped to its end. */
@@ -223,14 +228,22 @@ static enum status station_feed_follow(struct station_feed *feed, struct input *
     return log->take == NULL ? station_feed_start(feed, rest->name, false) : STATUS_OK;
 }
 
-/* Splits off the last line, unless it is complete. */
-static void station_feed_split(struct input *input, struct input *ret_rest) {
+/* Reads the complete lines that came first, which show the format, up to a bad one. The others are the rest. */
+static enum status station_feed_begin(struct datalog *log, struct input *input, struct input *ret_rest) {
     const char *last = memrchr(input->text, '\n', input->bytes);
-    const size_t complete = last != NULL ? (size_t)(last + 1 - input->text) : 0;
-    *ret_rest = (struct input){INPUT_STANDARD, malloc(input->bytes - complete + 1), .bytes = input->bytes - complete};
+    struct blame blame = {0};
+    *ret_rest = (struct input){INPUT_STANDARD, malloc(input->bytes + 1), .bytes = input->bytes};
     CHECK(ret_rest->text != NULL);
-    memcpy(ret_rest->text, input->text + complete, ret_rest->bytes);
-    input->bytes = complete;
+    struct slice rest = slice_of(memcpy(ret_rest->text, input->text, input->bytes), input->bytes);
+    size_t taken = input->bytes = last != NULL ? (size_t)(last + 1 - input->text) : 0;
+    const enum status status = datalog_begin_pipe(log, input, &blame);
+    if (status != STATUS_OK && (log->newest_us == 0 || blame.line == 0))
+        return input_refuse(log->importer, input->name, status, &blame, "");
+    TRY(station_feed_pass_line(log, input->name, status, &blame));
+    for (uint64_t line = 0; status != STATUS_OK && line < blame.line; line++) (void)scan_line(&rest);
+    if (status != STATUS_OK) taken = num_min_size(taken, ret_rest->bytes - rest.bytes);
+    memmove(ret_rest->text, ret_rest->text + taken, ret_rest->bytes -= taken);
+    return STATUS_OK;
 }
 
 static enum status station_feed_pipe(struct station_feed *feed) {
@@ -249,8 +262,7 @@ static enum status station_feed_pipe(struct station_feed *feed) {
         TRY(datalog_read_readings(log, &input, false));
         return station_feed_start(feed, input.name, log->has_undated);
     }
-    station_feed_split(&input, &rest);
-    status = datalog_read_readings(log, &input, false);
+    status = station_feed_begin(log, &input, &rest);
     if (status == STATUS_OK && log->newest_us > 0 && !station_feed_is_recent(log))
         importer_note(
             log->importer,

@@ -191,6 +191,14 @@ static enum status datalog_read(struct datalog *log, struct datalog_file begun, 
     return status;
 }
 
+enum status datalog_begin_pipe(struct datalog *log, struct input *input, struct blame *ret_blame) {
+    const enum status status =
+        datalog_read(log, (struct datalog_file){.input = *input, .has_readings = true}, ret_blame);
+    input->text = NULL;
+    if (status != STATUS_OK) log->file->rows.line = ret_blame->line;
+    return status;
+}
+
 enum status datalog_read_readings(struct datalog *log, struct input *input, bool wants_truths) {
     struct blame blame = {0};
     const enum status status = datalog_read(

@@ -73,6 +73,8 @@ enum status datalog_read_truths(struct datalog *log, struct input *input, bool m
 /* The same for a path. The first also judges the sensors. */
 enum status datalog_load_readings(struct datalog *log, const char *path, bool wants_truths) MUST_USE;
 enum status datalog_load_truths(struct datalog *log, const char *path) MUST_USE;
+/* What a pipe has brought at first. After a failure, the lines after the blamed one can be given singly. */
+enum status datalog_begin_pipe(struct datalog *log, struct input *input, struct blame *ret_blame) MUST_USE;
 /* One more line of the last file. On failure nothing more of that line is taken. */
 enum status datalog_read_line(struct datalog *log, char *line, size_t bytes, struct blame *ret_blame) MUST_USE;
 
