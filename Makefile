@@ -206,7 +206,7 @@ conformance: all ## test with third-party TAXII clients and servers, COSE and Op
 	    case $$? in 0) ;; 77) skipped="$$skipped $$test";; *) failed="$$failed $$test";; esac; \
 	    done; test -z "$$failed" || { echo "failed:$$failed"; exit 1; }; test -z "$$skipped" || echo "skipped:$$skipped"
 
-demo: ## run a demo on this machine: real sensors earn their verdicts, while two of eight members lie
+demo: ## run a demo on this machine: stations learn from raw readings, while two of eight members lie
 	$(ENSURE) build
 	$(call configure,$(QUICK),$(QUICK_OPTIONS) -Dtests=false)
 	@$(NINJA) $(QUICK) credimus

@@ -31,19 +31,19 @@ static bool is_help(const char *word) {
 
 #define MAIN_USAGE                                                                                                   \
     "usage: credimus COMMAND [arguments] [options]\n"                                                                \
-    "Bayesian consensus that tolerates Byzantine members.\n"
+    "One signed verdict from several parties' evidence, although some of them lie.\n"
 
 /* What people type first, in that order. A command's `help` has 63 columns there. */
 static const struct {
     const char *heading;
     const struct command *commands[8];
 } main_ways[] = {
-    {"To decide as a group, with a certificate",
-     {&command_testnet_up, &command_import, &command_ask, &command_tell, &command_certificate, &command_verify}},
-    {"To turn models' scores into verdicts", {&command_spot_check, &command_combine, &command_fit}},
-    {"To protect servers with one block list",
-     {&command_setup_member, &command_setup_host, &command_status, &command_why, &command_unban, &command_allow,
-      &command_backup, &command_setup_restore}},
+    {"To turn sensors' readings into verdicts that a group signs",
+     {&command_demo, &command_backtest, &command_testnet_up, &command_topic_propose, &command_station,
+      &command_answer, &command_gate, &command_verify}},
+    {"To run a member", {&command_group_new, &command_status, &command_backup}},
+    {"To decide single questions, or by models' scores", {&command_ask, &command_tell, &command_spot_check}},
+    {"To protect servers with one block list", {&command_setup_member, &command_setup_host}},
 };
 
 /* It must fit 24 lines of 80 columns. */

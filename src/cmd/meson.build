@@ -92,9 +92,9 @@ foreach model : ['m0', 'm1', 'm2', 'm3']
 endforeach
 model_files = custom_target('model_files', output: 'model_files.c', input: model_tables,
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
-sensor_tables = []
-foreach name : ['truth', 'light', 'co2', 'temp', 'lighthum', 'tempco2', 'ratio']
-  sensor_tables += files('../../examples/sensors' / name + '.csv')
+sensor_tables = files('../../examples/sensors/presence.csv')
+foreach name : ['light', 'co2', 'temp', 'lighthum', 'tempco2', 'ratio']
+  sensor_tables += files('../../examples/sensors/readings' / name + '.csv')
 endforeach
 sensor_files = custom_target('sensor_files', output: 'sensor_files.c', input: sensor_tables,
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))

@@ -109,31 +109,30 @@ def works(*command):
 
 
 def check_record(said: str) -> None:
-    """Each row of the plot has the counts that a backtest of the examples' own tables gives."""
-    sensors = EXAMPLES.parent / "sensors"
-    truth = list(csv.reader((sensors / "truth.csv").read_text().splitlines()))[1:]
-    lies = "".join(f"{name},{'-50,0' if was == 'empty' else '0,-50'}\n" for name, was in truth)
-    files = [sensors / f"{name}.csv" for name in ("light", "co2", "temp", "lighthum", "tempco2", "ratio")]
+    """Each row of the plot has the counts that a backtest of the examples' own readings gives."""
+    sensors, first = EXAMPLES.parent / "sensors", 1423072260
+    truths = (line.partition(",")[2] for line in (sensors / "presence.csv").read_text().splitlines()[1:])
+    names = "light", "co2", "temp", "lighthum", "tempco2", "ratio", "humidity"
     with tempfile.TemporaryDirectory() as folder:
-        for liar in "a.csv", "b.csv":
-            Path(folder, liar).write_text(f"subject,loglik_empty,loglik_occupied\n{lies}")
-        options = ["--answers", sensors / "truth.csv", "--answer-every", "200", "-o", "out.csv"]
-        command = [BINARY, "backtest", "a.csv", "b.csv", *files, *options]
-        subprocess.run(command, cwd=folder, check=True, capture_output=True)
-        rows = list(csv.DictReader(Path(folder, "out.csv").read_text().splitlines()))
+        Path(folder, "truth.csv").write_text("time,truth\n" + "".join(f"{first + 60 * i},{it}\n" for i, it in enumerate(truths)))
+        files = [*(sensors / "readings" / f"{name}.csv" for name in names), shutil.copy(sensors / "readings" / "co2.csv", f"{folder}/a.csv")]
+        options = "--answers truth.csv --period 1m --since 2015-02-04T20:00:00Z --answer-every 240 --liars 2 -o out.csv"
+        subprocess.run([BINARY, "backtest", "--readings", *files, *options.split()], cwd=folder, check=True, capture_output=True)
+        rows = [(row["outcome"], row["truth"]) for row in csv.DictReader(Path(folder, "out.csv").read_text().splitlines())]
     expected = []
-    for batch in (rows[first : first + 200] for first in range(0, 2000, 200)):
-        right = sum(row["outcome"] == row["truth"] for row in batch)
-        undecided = sum(not row["outcome"] for row in batch)
-        expected.append((str(right), str(200 - right - undecided), str(undecided)))
-    assert re.findall(r" to +\d+  [#x.]{50} +(\d+) +(\d+) +(\d+)", said) == expected, said
+    for half_day in (rows[at : at + 720] for at in range(0, 7920, 720)):
+        right, wrong = sum(a == b for a, b in half_day), [half_day.count(it) for it in (("occupied", "empty"), ("empty", "occupied"))]
+        expected.append(tuple(map(str, (right, *wrong, 720 - right - sum(wrong)))))
+    assert re.findall(r" to +\d+  [#x.]{40} +(\d+) +(\d+) +(\d+) +(\d+)", said) == expected, (said, expected)
 
 
 def check_short_story():
     said = Demo().end(0)
     check_size(said)
     check_record(said)
-    check_said(said, "1. Real sensors earn their verdicts", "reputation 0.00 0.00 1.00", 'OK q1999 decided: empty It has said "empty"',
+    check_said(said, "1. Stations learn from raw readings", "reputation 0.00 0.00",
+               "m0: occupied, m1: occupied, m2: empty, m3: empty, m4: empty, so the answer is empty",
+               'OK 2015-02-10T04:00:00Z decided: empty It has said "empty"',
                "2. The same two tell a thousand small lies",
                "tails | heads", f"m0 {'#' * 30}| left out", "m2 |###### counts", "sure of tails", "certifies heads",
                "If likelihoods are true, which nobody has tested, at most 1 question in 99 gets a wrong verdict",
@@ -174,7 +173,7 @@ def check_firewall(said):
 
 def check_interrupted():
     """While the group starts, and while it runs. With --all, the demo can't end before the signal comes."""
-    for words, number in (("1. Real sensors", signal.SIGTERM), ("6. The group draws", signal.SIGINT)):
+    for words, number in (("1. Stations learn", signal.SIGTERM), ("6. The group draws", signal.SIGINT)):
         demo = Demo("--all")
         demo.read_until(words)
         if "draws" in words:

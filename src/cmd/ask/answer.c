@@ -326,7 +326,7 @@ static int answer_run(const struct invocation *invocation) {
 const struct command command_answer = {
     .name = "answer",
     .arguments = "MEMBER_DIR [SUBJECT TRUTH]",
-    .help = "As one of a topic's checkers, tell the group the truth about its questions",
+    .help = "As a topic's checker, tell the group what was true",
     .more =
         "TRUTH is one of the topic's hypotheses; or outage, if your reference was down; or ? if you will never know. It is your vote, and enough votes make the answer.\n"
         "A question can be answered once it is sealed. In a file, refused rows are named, and the rest is sent.\n"

@@ -179,7 +179,7 @@ static int backtest_run(const struct invocation *invocation) {
 const struct command command_backtest = {
     .name = "backtest",
     .arguments = "FILE...",
-    .help = "Show which verdicts your sensors would get in a topic of questions",
+    .help = "Show which verdicts your sensors' files would get",
     .more =
         "With --readings, each FILE has one station's raw readings with their times; of a single file, each column is a station. "
         "The truth is in a column or in --answers. It needs no group, and runs the code of stations and members.\n"

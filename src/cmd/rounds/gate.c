@@ -379,7 +379,7 @@ static int gate_run(const struct invocation *invocation) {
 const struct command command_gate = {
     .name = "gate",
     .arguments = "MEMBER_DIR [SUBJECT]",
-    .help = "Wait for a verdict in a topic, then fetch its certificate and verify it",
+    .help = "Wait for a verdict in a topic, and verify its certificate",
     .exit_statuses =
         "0: the group certified the expected verdict, and it meets your requirements.\n"
         "1: there was no verdict in time, or no valid certificate.\n"

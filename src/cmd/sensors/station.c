@@ -248,7 +248,7 @@ static int station_run(const struct invocation *invocation) {
 const struct command command_station = {
     .name = "station",
     .arguments = "MEMBER_DIR FILE",
-    .help = "Report on raw readings, and learn from the group's answers what they mean",
+    .help = "Report on raw readings, and learn from the group's answers",
     .more =
         "FILE has readings with their times: a column for each sensor, or a row for each reading. The readings never leave this machine.\n"
         "With -, a pipe is followed, and each period is reported soon after it ends. A file of the past is replayed in step with the answers.",

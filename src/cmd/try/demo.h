@@ -21,6 +21,7 @@ enum {
     DEMO_OWNER,               /* the group of one, which has ended before the copy needs their ports */
     DEMO_FOLLOWER,
     DEMO_RELAY,
+    DEMO_STATIONS, /* one for each member, from here on */
     DEMO_PORTS = DEMO_COPY + 1,
     DEMO_SERVERS = DEMO_OWNER + 1
 };
@@ -34,7 +35,6 @@ enum { DEMO_LIARS = 2, DEMO_ARGUMENTS_MAX = 10 };
 #define DEMO_OWNER_FOLDER    "alone"
 #define DEMO_OWNER_MEMBER    "alone/m0"
 #define DEMO_FOLLOWER_FOLDER "state"
-#define DEMO_CHECKER         "m2" /* of the office */
 #define DEMO_EARNED          "office.cert"
 #define DEMO_DIGITS          "digits.cert"
 #define DEMO_LIST            "list.cert"

@@ -31,8 +31,11 @@ void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFI
                                           [DEMO_OWNER] = DEMO_OWNER_MEMBER,
                                           [DEMO_FOLLOWER] = DEMO_FOLLOWER_FOLDER,
                                           [DEMO_RELAY] = DEMO_FOLLOWER_FOLDER};
+    char station[sizeof "station-4294967295"];
+    (void)snprintf(station, sizeof station, "station-%u", place - DEMO_STATIONS);
     enum status status = place >= DEMO_MEMBERS
-                             ? config_path(demo->directory, folders[place], ret_path, CONFIG_PATH_BYTES)
+                             ? config_path(demo->directory, place >= DEMO_STATIONS ? station : folders[place],
+                                           ret_path, CONFIG_PATH_BYTES)
                              : testnet_member_directory(demo->directory, place, ret_path, CONFIG_PATH_BYTES);
     CHECK(status == STATUS_OK);
 }
@@ -262,7 +265,9 @@ static time_t now_seconds(void) {
 int demo_attend(struct demo *demo, int wait_ms) {
     uint32_t place;
     int how;
-    if (processes_reap(&demo->processes, &place, &how)) return demo_report_end(demo, place, how);
+    /* A station ends by itself after its file. */
+    if (processes_reap(&demo->processes, &place, &how) && (place < DEMO_STATIONS || how != 0))
+        return demo_report_end(demo, place, how);
     int taken = processes_next_signal(&demo->processes, wait_ms);
     if (taken == 0 || taken == SIGCHLD) return COMMAND_DONE;
     demo->signal = taken;

@@ -11,7 +11,7 @@ static const struct {
     int (*tell)(struct demo *demo);
     bool is_further; /* told only with --all */
 } chapters[] = {
-    {"Real sensors earn their verdicts, although two of eight members lie", demo_tell_office, false},
+    {"Stations learn from raw readings, although two of eight members lie", demo_tell_office, false},
     {"The same two tell a thousand small lies each", demo_tell_coin, false},
     {"The liars are named, and lose their weight", demo_tell_dissent, false},
     {"Anybody can check one report, offline", demo_tell_report, false},
@@ -39,8 +39,8 @@ static void story_print_commands(const struct demo *demo) {
     (void)printf("What to try next:\n");
     (void)printf("    %s verify %s/%s --genesis %s/%s --report\n", us, directory, DEMO_REPORT, directory,
                  GENESIS_FILE);
-    (void)printf("    %s verify %s/%s --genesis %s/%s --topic " DEMO_OFFICE " --checker " DEMO_CHECKER "\n", us,
-                 directory, DEMO_EARNED, directory, GENESIS_FILE);
+    (void)printf("    %s verify %s/%s --genesis %s/%s --topic " DEMO_OFFICE "\n", us, directory, DEMO_EARNED,
+                 directory, GENESIS_FILE);
     if (demo->is_whole) {
         (void)printf("    %s verify %s/%s --genesis %s/%s --topic " DEMO_JURY " --spot-check --format csv\n", us,
                      directory, DEMO_DIGITS, directory, GENESIS_FILE);

@@ -179,7 +179,7 @@ int credimus_backtest_describe(const struct credimus_backtest_record *record, co
         return (int)library_refuse(STATUS_BAD_VALUE, "sensors: each needs a name", fault);
     const struct track_view view = backtest_view(record, hypothesis_names, sensor_names);
     const struct track_words words = {&record->track.record, hypothesis_names, record->terms.one_in,
-                                      .check_one_in = record->terms.check_one_in};
+                                      .check_one_in = record->terms.check_one_in, .period_s = record->period_s};
     if (is_html) {
         backtest_put_remarks(&plain, record, &view);
         backtest_put_findings(&plain, record, &view);
