@@ -3,6 +3,8 @@ test('docs quickstarts', find_program('python3'), args: [files('test_quickstarts
   env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'cluster'], depends: [credimus, credimus_lab], priority: 1)
 test('docs readme', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root(), '--readme'],
   env: {'CREDIMUS': credimus.full_path(), 'OWN_NETWORK': 'yes'}, suite: ['docs', 'cluster', 'main'], depends: credimus)
+test('docs stations', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root(), '--mqtt'],
+  env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'cluster'], depends: credimus, priority: 1)
 # Sanitized builds leave the suite 'library' out: this page links a program of its own.
 test('docs questions', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root(), '--library', libcredimus, libcredimus_client],
   env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'library', 'cluster'], depends: [credimus, libcredimus, libcredimus_client])

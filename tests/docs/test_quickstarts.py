@@ -1,9 +1,10 @@
 """Runs README.md and the tutorials of docs/ as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
-usage: test_quickstarts.py SOURCE_FOLDER [--readme | --cometbft | --library LIBCREDIMUS LIBCREDIMUS_CLIENT] [--write]    (CREDIMUS: the binary)
+usage: test_quickstarts.py SOURCE_FOLDER [--readme | --mqtt | --cometbft | --library LIBCREDIMUS LIBCREDIMUS_CLIENT] [--write]    (CREDIMUS: the binary)
 
 --readme runs only the README's shell commands, which takes no pip.
+--mqtt runs docs/use/stations.md instead, with a broker on a free port, or skips where mosquitto is not installed.
 --cometbft runs docs/operate/cometbft.md instead, or skips where CometBFT is not installed.
 --library runs docs/use/questions.md instead, which compiles a program against those shared libraries.
 
@@ -35,11 +36,12 @@ from installed import python_with_module
 
 COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
 LIBRARIES = [pathlib.Path(name).resolve() for name in sys.argv[sys.argv.index("--library") + 1:][:2]] if "--library" in sys.argv else []
-PYTHON = None if COMETBFT or "--readme" in sys.argv else python_with_module("pandas", "scikit-learn")
+PYTHON = None if COMETBFT or {"--readme", "--mqtt"} & {*sys.argv} else python_with_module("pandas", "scikit-learn")
 TUTORIALS = [["docs/use/input-formats.md"], ["docs/use/likelihoods.md"],
              ["README.md"], ["docs/trust/defences.md"], ["docs/use/lists.md", "docs/use/exchange.md"], ["docs/use/juries.md"],
              ["docs/use/spot-check.md"], ["docs/use/track-record.md"], ["docs/use/group-spot-check.md"],
              ["docs/use/series.md", "examples/alarms/README.md"], ["docs/clients/python.md", "docs/clients/models.md"]]
+BROKER = "mosquitto", "mosquitto_pub", "mosquitto_sub"
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
 # Between two blocks a user takes longer than the members take to tell one another: until those that answer have one height.
@@ -84,10 +86,16 @@ def end_members(work):
     """Also those that the page has stopped: they would not see that the group ends."""
     for process in pathlib.Path("/proc").glob("[0-9]*"):
         try:
-            if os.readlink(process / "cwd") == str(work) and b"credimus" in (process / "cmdline").read_bytes():
+            if os.readlink(process / "cwd") == str(work) and re.search(b"credimus|mosquitto", (process / "cmdline").read_bytes()):
                 os.kill(int(process.name), signal.SIGKILL)
         except OSError:
             continue  # it has ended, or is somebody else's
+
+def move_broker(tools: pathlib.Path, port: int) -> None:
+    """The page's broker and clients use that port, and never the machine's own broker."""
+    for name in BROKER:
+        (tools / name).write_text(f'#!/bin/sh\nexec {shutil.which(name)} -p {port} "$@"\n')
+        (tools / name).chmod(0o755)
 
 def run_page(blocks, folder):
     work = folder / "work"
@@ -99,6 +107,8 @@ def run_page(blocks, folder):
     base = free_base_port(max([2 * MEMBERS_MAX, *map(int, sizes)]))
     environment = {"PATH": f"{tools}:{os.environ['PATH']}", "LC_ALL": "C.UTF-8", "HOME": str(work), "BASE_PORT": str(base + MEMBERS_MAX),
                    "TMPDIR": str(folder), "COMETBFT": COMETBFT}
+    if "--mqtt" in sys.argv:
+        move_broker(tools, base + MEMBERS_MAX)
     if LIBRARIES:
         linked = " ".join(f"{library} -Wl,-rpath,{library.parent}" for library in LIBRARIES)
         for name in ("credimus", "credimus-client"):
@@ -128,10 +138,10 @@ def check_page(path, *sequels):
     began = time.monotonic()
     blocks = [block for page in (path, *sequels) for block in blocks_of(page)]
     is_brief = COMETBFT or path.name in ("README.md", "defences.md", "input-formats.md", "spot-check.md", "group-spot-check.md",
-                                         "track-record.md")
+                                         "track-record.md", "stations.md")
     assert blocks and (is_brief or any(is_python(block) for block, _ in blocks)), f"{path.name} has no Python"
     if PYTHON is None and not COMETBFT:
-        assert "--write" not in sys.argv, "writing the pages takes the Python module"
+        assert "--write" not in sys.argv or not any(is_python(block) for block, _ in blocks), "writing the pages takes the Python module"
         blocks = [block for block in blocks if not is_python(block[0])]
     with tempfile.TemporaryDirectory(prefix="credimus-quickstart-") as name:
         said = run_page(blocks, pathlib.Path(name))
@@ -154,6 +164,10 @@ def main():
         sys.exit(0 if check_page(SOURCE / "docs" / "operate" / "cometbft.md") else 1)
     if "--readme" in sys.argv:
         sys.exit(0 if check_page(SOURCE / "README.md") else 1)
+    if "--mqtt" in sys.argv:
+        os.environ["PATH"] += ":/usr/sbin"
+        skips.require(skips.missing(*BROKER))
+        sys.exit(0 if check_page(SOURCE / "docs" / "use" / "stations.md") else 1)
     if LIBRARIES:
         sys.exit(0 if check_page(SOURCE / "docs" / "use" / "questions.md") else 1)
     sys.exit(0 if all([check_page(*(SOURCE / name for name in names)) for names in TUTORIALS]) else 1)
