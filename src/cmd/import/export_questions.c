@@ -107,7 +107,7 @@ static void export_put_cell(FILE *out, const char *before, struct slice cell) {
     output_put_cell(out, text);
 }
 
-static void export_put_csv(const struct export_run *run, FILE *out, const struct export_row *row) {
+static void export_question_csv(const struct export_run *run, FILE *out, const struct export_row *row) {
     (void)fputs_unlocked(row->question, out);
     export_put_cell(out, ",", row->subject);
     export_put_cell(out, ",\"tracked\",", slice_of_text(row->status));
@@ -177,11 +177,11 @@ static void export_put_row(struct export_run *run, FILE *out, const struct docke
     if (run->export->is_json)
         export_put_json(run, out, &row);
     else
-        export_put_csv(run, out, &row);
+        export_question_csv(run, out, &row);
     run->export->count++;
 }
 
-static int export_put_table(struct export_run *run, uint64_t *number) {
+static int export_questions_put_table(struct export_run *run, uint64_t *number) {
     char *text = NULL;
     size_t bytes = 0;
     FILE *out = stream_open(&text, &bytes);
@@ -211,7 +211,7 @@ static int export_read_tables(struct export_run *run) {
         run->reliance.policy.after = slice_of_text(after);
         code = export_fetch(run, path, WANTED_TABLE, &reply);
         if (code != COMMAND_DONE) return code;
-        code = reply.status == 200 ? export_put_table(run, &number) : client_refuse(run->export->invocation, &reply);
+        code = reply.status == 200 ? export_questions_put_table(run, &number) : client_refuse(run->export->invocation, &reply);
         reply_free(&reply);
     }
     return code;
