@@ -211,7 +211,8 @@ static int export_read_tables(struct export_run *run) {
         run->reliance.policy.after = slice_of_text(after);
         code = export_fetch(run, path, WANTED_TABLE, &reply);
         if (code != COMMAND_DONE) return code;
-        code = reply.status == 200 ? export_questions_put_table(run, &number) : client_refuse(run->export->invocation, &reply);
+        code = reply.status == 200 ? export_questions_put_table(run, &number)
+                                   : client_refuse(run->export->invocation, &reply);
         reply_free(&reply);
     }
     return code;
