@@ -1,4 +1,4 @@
-"""Seven members judge many questions with a track record, from their files to the checker's answers.
+"""Seven members judge many questions with a track record, from their files to the checkers' answers.
 
 With --week, they judge seven days of questions that nobody answers, and only a member's memory is measured.
 """
@@ -59,47 +59,55 @@ def report_day(cluster: Cluster, folder: pathlib.Path, day: int, questions: int)
     return time.monotonic() - began
 
 
-def answer_day(cluster: Cluster, folder: pathlib.Path, day: int, questions: int) -> float:
+def answer_day(cluster: Cluster, folder: pathlib.Path, day: int, questions: int, checkers: int) -> float:
     truths = copy_day(folder, "truth", day, questions)
+
+    def send(member: Member) -> None:
+        cluster.run("answer", member.directory, "--from", truths, "--topic", "t", "--ack", "final")
+
     began = time.monotonic()
-    cluster.run("answer", cluster.members[0].directory, "--from", truths, "--topic", "t", "--ack", "final")
+    with concurrent.futures.ThreadPoolExecutor(checkers) as pool:
+        list(pool.map(send, cluster.members[:checkers]))
     cluster.settle()
     return time.monotonic() - began
 
 
-def earn_record(cluster: Cluster, folder: pathlib.Path) -> list[int]:
+def earn_record(cluster: Cluster, folder: pathlib.Path, checkers: int) -> list[int]:
     """Returns the members' processes."""
-    terms = ("--kind", "question", "--hypotheses", ",".join(HYPOTHESES), "--checker", "m0", "--waiting-max", "1000000")
+    terms = ["--kind", "question", "--hypotheses", ",".join(HYPOTHESES), "--waiting-max", "1000000"]
+    terms += ["--checker", "m0"] if checkers == 1 else []
     for member in cluster.members[: jury.QUORUM]:
         cluster.run("topic", "propose", member.directory, "t", *terms)
     cluster.settle()
     report_day(cluster, folder, 0, HISTORY)
-    answer_day(cluster, folder, 0, HISTORY)
+    answer_day(cluster, folder, 0, HISTORY, checkers)
     return [member.process.pid for member in cluster.members]
 
 
-def run_day(binary: str, folder: pathlib.Path, questions: int) -> jury.Figures:
+def run_day(binary: str, folder: pathlib.Path, questions: int, checkers: int) -> jury.Figures:
     with Cluster(jury.MEMBERS, binary) as cluster:
-        pids = earn_record(cluster, folder)
+        pids = earn_record(cluster, folder, checkers)
         before = groups.cpu_seconds(pids)
         reporting = report_day(cluster, folder, 1, questions)
         cpu_seconds = jury.cpu_seconds_at_rest(pids) - before
-        answering = answer_day(cluster, folder, 1, questions)
+        answering = answer_day(cluster, folder, 1, questions, checkers)
+        answer_seconds = jury.cpu_seconds_at_rest(pids) - before - cpu_seconds
         assert cluster.members[1].get("/v1/topics/t/record")["answers"] == HISTORY + questions
     return {
         RATE: jury.MEMBERS * questions / reporting / 1000,
         "CPU a question until it is sealed, us": cpu_seconds * 1e6 / questions / jury.MEMBERS,
         "thousand answers a second": questions / answering / 1000,
+        "CPU an answer, us": answer_seconds * 1e6 / questions / jury.MEMBERS,
     }
 
 
-def run_week(binary: str, folder: pathlib.Path, questions: int) -> jury.Figures:
+def run_week(binary: str, folder: pathlib.Path, questions: int, checkers: int) -> jury.Figures:
     """A first day is answered, so that a member's caches and buffers have their working size before the week."""
     with Cluster(jury.MEMBERS, binary) as cluster:
-        pids = earn_record(cluster, folder)
+        pids = earn_record(cluster, folder, checkers)
         idle = jury.mean_of(pids, "status", "VmRSS") / 1000
         report_day(cluster, folder, 1, questions)
-        answer_day(cluster, folder, 1, questions)
+        answer_day(cluster, folder, 1, questions, checkers)
         jury.cpu_seconds_at_rest(pids)
         working = jury.mean_of(pids, "status", "VmRSS") / 1000
         for day in range(2, 9):
@@ -120,14 +128,16 @@ def main() -> None:
     parser.add_argument("credimus")
     parser.add_argument("--cometbft", help="its binary: adds its own store, with as many validators")
     parser.add_argument("--questions", type=int, default=jury.DAY, help="of a day")
+    parser.add_argument("--checkers", type=int, choices=(1, 3), default=1, help="who vote on each answer")
     parser.add_argument("--week", action="store_true")
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
-        write_readings(pathlib.Path(name), max(options.questions, HISTORY))
+        folder = pathlib.Path(name)
+        write_readings(folder, max(options.questions, HISTORY))
         run = run_week if options.week else run_day
         systems: dict[str, Callable[[], jury.Figures]] = {
-            "Credimus": functools.partial(run, options.credimus, pathlib.Path(name), options.questions)
+            "Credimus": functools.partial(run, options.credimus, folder, options.questions, options.checkers)
         }
         if options.cometbft:
             systems["CometBFT"] = functools.partial(run_cometbft, options.cometbft)

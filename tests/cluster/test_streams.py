@@ -23,7 +23,7 @@ from topic_calls import LOCAL, adopt
 ONE_IN, BATCH, LIARS = 20, 100, 2
 SENSORS = Path(__file__).resolve().parents[2] / "examples" / "sensors"
 # The model's share of right verdicts, averaged over the truths: without liars, and with them.
-MODEL = {"extract": (0.46, 0.19), "office": (0.74, 0.64), "turbofan": (0.70, 0.71)}
+MODEL = {"extract": (0.23, 0.10), "office": (0.67, 0.54), "turbofan": (0.73, 0.70)}
 
 Reports = list[list[float]]  # on one question: by member, by hypothesis
 

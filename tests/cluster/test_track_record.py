@@ -260,7 +260,8 @@ def check_broken_sensor(cluster: Cluster) -> None:
     assert "WITH THE ANSWERS (only a note)" in cluster.run("status", reader.directory)
     for say, shown in (rival_of, "sound"), (lambda _: None, "?"), (truth_of, "worn"):
         answer(cluster, "broken", ["broken0"], say, correct=True)
-        assert f"has answered: {shown} (m0: {shown})\n" in cluster.run("show", reader.directory, "broken0", "--topic", "broken")
+        said = cluster.run("show", reader.directory, "broken0", "--topic", "broken")
+        assert f"has answered: {shown} (m0: {shown})\n" in said, said
     stuck = [one for one in subjects("stuck", 4000) if truth_of(one) == "worn" or one.endswith("1")]
     cluster.members[2].post(
         "/v1/evidence?ack=committed", [report("broken", one) | {"loglik": {"worn": 0, "sound": -9}} for one in stuck]
