@@ -84,8 +84,11 @@ if get_option('python')
   program_dir = python_installation.get_install_dir() / 'credimus' / 'bin'
 endif
 # Declared here so that it lands at the top of the build folder.
+credimus_member = executable('credimus-member', member_program_sources, include_directories: source_root,
+  dependencies: [node_dep, wheel_dep], c_args: version_argument, override_options: file_by_file, install: true, install_dir: program_dir)
+# `credimus start` executes credimus-member, so whoever builds the one gets the other.
 credimus = executable('credimus', cmd_sources, include_directories: source_root, dependencies: [cmd_dep, wheel_dep],
-  c_args: version_argument, install: true, install_dir: program_dir)
+  link_depends: credimus_member, c_args: version_argument, install: true, install_dir: program_dir)
 credimus_lab = executable('credimus-lab', lab_program_sources, include_directories: source_root,
   dependencies: [cmd_dep, sim_dep, lab_dep, wheel_dep], override_options: file_by_file, install: true, install_dir: program_dir)
 manual = executable('credimus-manual', 'src/cmd/manual.c', include_directories: source_root, dependencies: [cmd_dep],

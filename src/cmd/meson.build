@@ -1,7 +1,7 @@
-# Everything but the two programs' own files is a library, so that tests can call the commands.
+# Everything but the programs' own files is a library, so that tests can call the commands.
 cmd_library_sources = files(
   # The table of commands and the command line.
-  'acting.c', 'command.c', 'commands.c', 'completion.c', 'manual_page.c', 'options.c', 'typo.c',
+  'acting.c', 'command.c', 'commands.c', 'completion.c', 'manual_page.c', 'options.c', 'sibling.c', 'typo.c',
   # Shared: the screen and output files.
   'terminal/named_files.c', 'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
   # Shared: the client of a member's API.
@@ -98,11 +98,14 @@ foreach name : ['light', 'co2', 'temp', 'lighthum', 'tempco2', 'ratio']
 endforeach
 sensor_files = custom_target('sensor_files', output: 'sensor_files.c', input: sensor_tables,
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
+stamp = custom_target('stamp', output: 'stamp.c', depfile: 'stamp.d',
+  command: [find_program('../../scripts/stamp-sources'), '@OUTPUT@', '@DEPFILE@'])
 cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, recovery_dep, node_dep, jansson, curl, libuv,
   transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, figures_dep, station_dep, sqlite, libcrypto]
-cmd_lib = static_library('cmd', cmd_library_sources, checker_files, model_files, sensor_files, include_directories: source_root, dependencies: cmd_deps,
+cmd_lib = static_library('cmd', cmd_library_sources, stamp, checker_files, model_files, sensor_files, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument, override_options: file_by_file + seldom_run)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)
 cmd_sources = files('main.c')
+member_program_sources = [files('operate/member_main.c'), stamp]
 lab_program_sources = files('try/lab_main.c', 'try/lab.c', 'try/memory_disk.c', 'try/sim.c')

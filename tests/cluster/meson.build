@@ -220,6 +220,8 @@ test('cluster indicators', find_program(meson.project_source_root() / 'examples'
 # where the machine lacks something, and says what. CREDIMUS_LONG or `make cluster-long`: their long forms.
 credimus_next = executable('credimus-next', cmd_sources, include_directories: source_root, dependencies: [cmd_dep],
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '-next"')
+test('cluster member program', python, env: {'CREDIMUS': credimus.full_path()}, suite: ['cluster', 'net'], depends: credimus,
+  args: [files('test_member_program.py'), quick or get_option('b_sanitize') != 'none' or get_option('fuzz') ? [] : 'pinned'])
 net_environment = environment({'CREDIMUS': credimus.full_path(), 'CREDIMUS_NEXT': credimus_next.full_path()})
 foreach name : ['allow', 'split', 'quarter', 'flap', 'process', 'clock', 'upgrade', 'members', 'founding', 'jury', 'reach', 'firewall', 'spares', 'bouncers', 'seen', 'cleartext']
   test('cluster net ' + name, python, args: files('test_net_' + name + '.py'), env: net_environment,

@@ -143,7 +143,7 @@ class Machine:
         self.must(f"{UPDATE}; apt upgrade")
         assert self.version() == version_of(PACKAGE)
         programs = self.must("for process in $(pgrep -x credimus); do readlink /proc/$process/exe || true; done")
-        assert set(programs.splitlines()) == {"/usr/bin/credimus"}, programs
+        assert set(programs.splitlines()) <= {"/usr/bin/credimus", "/usr/bin/credimus-member"} and programs, programs
 
     def boot(self, services: str = "") -> None:
         for service in services.split():

@@ -67,7 +67,7 @@ class Alone(InNewFolder):
             self.assertIn("\nDESCRIPTION\n", run("credimus", "help", page).stdout)
 
     def test_the_system_gives_only_glibc_and_zlib(self) -> None:
-        for name in ("bin/credimus", "bin/credimus-lab", "libcredimus.so"):
+        for name in ("bin/credimus", "bin/credimus-lab", "bin/credimus-member", "libcredimus.so"):
             linked = run("ldd", str(distribution("credimus").locate_file(f"credimus/{name}"))).stdout
             foreign = set(re.findall(r"(\S+)\.so\S* => (?!.*/credimus\.libs/)", linked))
             self.assertEqual(foreign - {"libm", "libresolv", "libz"}, {"libc"})

@@ -846,12 +846,3 @@ void path_escape(const char *text, char *ret_path) {
     }
     *ret_path = '\0';
 }
-
-const char *reply_text(const json_t *json, const char *name, const char *otherwise) {
-    const char *text = json_string_value(json_object_get(json, name));
-    return text != NULL ? text : otherwise;
-}
-
-long long reply_whole(const json_t *json, const char *name) {
-    return json_integer_value(json_object_get(json, name));
-}

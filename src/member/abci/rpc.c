@@ -1,13 +1,16 @@
-/* libcurl speaks HTTP and keeps the connection; libuv watches its sockets and its timer. */
+/* libcurl speaks HTTP and keeps the connection; libuv watches its sockets and its timer. Only a member on CometBFT needs libcurl,
+ * which brings some twenty libraries along, so it is loaded here and not linked. */
 #include "abci/rpc.h"
 
 #include <curl/curl.h>
+#include <dlfcn.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "codec/base64.h"
 #include "home/address.h"
+#include "home/owner.h"
 
 enum { RPC_REPLY_BYTES_MAX = 4096, RPC_TIMEOUT_MS = 30000 };
 
@@ -17,9 +20,27 @@ struct rpc_call {
     char body[];
 };
 
+struct rpc_curl {
+    __typeof__(curl_easy_cleanup) *easy_cleanup;
+    __typeof__(curl_easy_init) *easy_init;
+    __typeof__(curl_easy_setopt) *easy_setopt;
+    __typeof__(curl_easy_strerror) *easy_strerror;
+    __typeof__(curl_multi_add_handle) *multi_add_handle;
+    __typeof__(curl_multi_assign) *multi_assign;
+    __typeof__(curl_multi_cleanup) *multi_cleanup;
+    __typeof__(curl_multi_info_read) *multi_info_read;
+    __typeof__(curl_multi_init) *multi_init;
+    __typeof__(curl_multi_remove_handle) *multi_remove_handle;
+    __typeof__(curl_multi_setopt) *multi_setopt;
+    __typeof__(curl_multi_socket_action) *multi_socket_action;
+    __typeof__(curl_slist_append) *slist_append;
+    __typeof__(curl_slist_free_all) *slist_free_all;
+};
+
 struct abci_rpc {
     uv_timer_t timer;
     struct abci_rpc_host host;
+    struct rpc_curl curl;
     CURLM *multi;
     CURL *easy;
     struct curl_slist *headers;
@@ -40,14 +61,14 @@ static void rpc_on_closed(uv_handle_t *handle) { free(handle->data); }
 
 static void rpc_begin(struct abci_rpc *rpc) {
     rpc->reply = writer_of(rpc->reply_room, sizeof rpc->reply_room);
-    (void)curl_easy_setopt(rpc->easy, CURLOPT_POSTFIELDSIZE, (long)rpc->first->bytes);
-    (void)curl_easy_setopt(rpc->easy, CURLOPT_POSTFIELDS, &rpc->first->body[0]);
-    (void)curl_multi_add_handle(rpc->multi, rpc->easy);
+    (void)rpc->curl.easy_setopt(rpc->easy, CURLOPT_POSTFIELDSIZE, (long)rpc->first->bytes);
+    (void)rpc->curl.easy_setopt(rpc->easy, CURLOPT_POSTFIELDS, &rpc->first->body[0]);
+    (void)rpc->curl.multi_add_handle(rpc->multi, rpc->easy);
 }
 
 static void rpc_drop_first(struct abci_rpc *rpc) {
     struct rpc_call *call = rpc->first;
-    (void)curl_multi_remove_handle(rpc->multi, rpc->easy);
+    (void)rpc->curl.multi_remove_handle(rpc->multi, rpc->easy);
     rpc->first = call->next;
     rpc->queued_bytes -= call->bytes;
     free(call);
@@ -67,7 +88,7 @@ static enum status rpc_judge(json_t *reply, const char **ret_detail) {
 
 static void rpc_finish(struct abci_rpc *rpc, CURLcode result) {
     json_t *reply = json_loadb(rpc->reply_room, rpc->reply.bytes, 0, NULL);
-    const char *detail = curl_easy_strerror(result);
+    const char *detail = rpc->curl.easy_strerror(result);
     enum status status = result == CURLE_OK ? rpc_judge(reply, &detail) : STATUS_UNAVAILABLE;
     rpc_drop_first(rpc);
     if (rpc->first != NULL) rpc_begin(rpc);
@@ -77,8 +98,8 @@ static void rpc_finish(struct abci_rpc *rpc, CURLcode result) {
 
 static void rpc_advance(struct abci_rpc *rpc, curl_socket_t socket) {
     int count;
-    (void)curl_multi_socket_action(rpc->multi, socket, 0, &count);
-    const CURLMsg *message = curl_multi_info_read(rpc->multi, &count);
+    (void)rpc->curl.multi_socket_action(rpc->multi, socket, 0, &count);
+    const CURLMsg *message = rpc->curl.multi_info_read(rpc->multi, &count);
     if (message != NULL) rpc_finish(rpc, message->data.result);
 }
 
@@ -107,7 +128,7 @@ static struct rpc_watch *rpc_watch_new(struct abci_rpc *rpc, curl_socket_t socke
     watch->poll.data = watch;
     watch->rpc = rpc;
     watch->socket = socket;
-    (void)curl_multi_assign(rpc->multi, socket, watch);
+    (void)rpc->curl.multi_assign(rpc->multi, socket, watch);
     return watch;
 }
 
@@ -131,34 +152,60 @@ static size_t rpc_on_reply(const char *data, size_t size, size_t count, void *co
     return reply->overflowed ? 0 : size * count;
 }
 
+static bool rpc_find(void *library, const char *name, void *ret_function) {
+    void *found = dlsym(library, name);
+    memcpy(ret_function, (const void *)&found, sizeof found);
+    return found != NULL;
+}
+
+/* The library stays loaded, so a member that begins again after an upgrade gets the same. dlerror explains a failure. */
+static bool rpc_load(const char *path, struct rpc_curl *ret_curl) {
+    owner_enter(path);
+    void *library = dlopen(path, RTLD_NOW);
+    owner_leave();
+#define RPC_FIND(name) rpc_find(library, "curl_" #name, (void *)&ret_curl->name)
+    return library != NULL && RPC_FIND(easy_cleanup) && RPC_FIND(easy_init) && RPC_FIND(easy_setopt) &&
+           RPC_FIND(easy_strerror) && RPC_FIND(multi_add_handle) && RPC_FIND(multi_assign) &&
+           RPC_FIND(multi_cleanup) && RPC_FIND(multi_info_read) && RPC_FIND(multi_init) &&
+           RPC_FIND(multi_remove_handle) && RPC_FIND(multi_setopt) && RPC_FIND(multi_socket_action) &&
+           RPC_FIND(slist_append) && RPC_FIND(slist_free_all);
+#undef RPC_FIND
+}
+
 static bool rpc_configure(struct abci_rpc *rpc, const char *place, bool is_file) {
-    rpc->multi = curl_multi_init();
-    rpc->easy = curl_easy_init();
-    rpc->headers = curl_slist_append(curl_slist_append(NULL, "Content-Type: application/json"), "Expect:");
+    rpc->multi = rpc->curl.multi_init();
+    rpc->easy = rpc->curl.easy_init();
+    rpc->headers = rpc->curl.slist_append(rpc->curl.slist_append(NULL, "Content-Type: application/json"), "Expect:");
     if (rpc->multi == NULL || rpc->easy == NULL || rpc->headers == NULL) return false;
-    (void)curl_multi_setopt(rpc->multi, CURLMOPT_SOCKETFUNCTION, rpc_set_watch);
-    (void)curl_multi_setopt(rpc->multi, CURLMOPT_SOCKETDATA, rpc);
-    (void)curl_multi_setopt(rpc->multi, CURLMOPT_TIMERFUNCTION, rpc_set_timer);
-    (void)curl_multi_setopt(rpc->multi, CURLMOPT_TIMERDATA, rpc);
-    (void)curl_easy_setopt(rpc->easy, CURLOPT_HTTPHEADER, rpc->headers);
-    (void)curl_easy_setopt(rpc->easy, CURLOPT_WRITEFUNCTION, rpc_on_reply);
-    (void)curl_easy_setopt(rpc->easy, CURLOPT_WRITEDATA, &rpc->reply);
-    (void)curl_easy_setopt(rpc->easy, CURLOPT_TIMEOUT_MS, (long)RPC_TIMEOUT_MS);
-    (void)curl_easy_setopt(rpc->easy, CURLOPT_NOSIGNAL, 1L);
-    return curl_easy_setopt(rpc->easy, CURLOPT_PROXY, "") == CURLE_OK &&
-           curl_easy_setopt(rpc->easy, CURLOPT_UNIX_SOCKET_PATH, is_file ? place : NULL) == CURLE_OK &&
-           curl_easy_setopt(rpc->easy, CURLOPT_URL, is_file ? "localhost" : place) == CURLE_OK;
+    (void)rpc->curl.multi_setopt(rpc->multi, CURLMOPT_SOCKETFUNCTION, rpc_set_watch);
+    (void)rpc->curl.multi_setopt(rpc->multi, CURLMOPT_SOCKETDATA, rpc);
+    (void)rpc->curl.multi_setopt(rpc->multi, CURLMOPT_TIMERFUNCTION, rpc_set_timer);
+    (void)rpc->curl.multi_setopt(rpc->multi, CURLMOPT_TIMERDATA, rpc);
+    (void)rpc->curl.easy_setopt(rpc->easy, CURLOPT_HTTPHEADER, rpc->headers);
+    (void)rpc->curl.easy_setopt(rpc->easy, CURLOPT_WRITEFUNCTION, rpc_on_reply);
+    (void)rpc->curl.easy_setopt(rpc->easy, CURLOPT_WRITEDATA, &rpc->reply);
+    (void)rpc->curl.easy_setopt(rpc->easy, CURLOPT_TIMEOUT_MS, (long)RPC_TIMEOUT_MS);
+    (void)rpc->curl.easy_setopt(rpc->easy, CURLOPT_NOSIGNAL, 1L);
+    return rpc->curl.easy_setopt(rpc->easy, CURLOPT_PROXY, "") == CURLE_OK &&
+           rpc->curl.easy_setopt(rpc->easy, CURLOPT_UNIX_SOCKET_PATH, is_file ? place : NULL) == CURLE_OK &&
+           rpc->curl.easy_setopt(rpc->easy, CURLOPT_URL, is_file ? "localhost" : place) == CURLE_OK;
 }
 
 enum status abci_rpc_open(uv_loop_t *loop, const char *address, const struct abci_rpc_host *host,
                           struct abci_rpc **ret_rpc, char *ret_detail, size_t detail_bytes) {
     struct abci_address parsed;
     TRY(abci_address_parse(address, &parsed, ret_detail, detail_bytes));
+    struct rpc_curl curl;
+    if (!rpc_load(host->libcurl != NULL ? host->libcurl : "libcurl.so.4", &curl)) {
+        (void)snprintf(ret_detail, detail_bytes, "a member on CometBFT needs libcurl: %s", dlerror());
+        return STATUS_UNAVAILABLE;
+    }
     struct abci_rpc *rpc = calloc(1, sizeof *rpc);
     if (rpc != NULL) {
         (void)uv_timer_init(loop, &rpc->timer);
         rpc->timer.data = rpc;
         rpc->host = *host;
+        rpc->curl = curl;
     }
     if (rpc == NULL || !rpc_configure(rpc, strstr(address, "://") + 3, parsed.any.sa_family == AF_UNIX)) {
         (void)snprintf(ret_detail, detail_bytes, "cannot set up a client for %s", address);
@@ -193,8 +240,8 @@ bool abci_rpc_is_idle(const struct abci_rpc *rpc) { return rpc->first == NULL; }
 void abci_rpc_close(struct abci_rpc *rpc) {
     if (rpc == NULL) return;
     while (rpc->first != NULL) rpc_drop_first(rpc);
-    curl_easy_cleanup(rpc->easy);
-    (void)curl_multi_cleanup(rpc->multi);
-    curl_slist_free_all(rpc->headers);
+    rpc->curl.easy_cleanup(rpc->easy);
+    (void)rpc->curl.multi_cleanup(rpc->multi);
+    rpc->curl.slist_free_all(rpc->headers);
     uv_close((uv_handle_t *)&rpc->timer, rpc_on_closed);
 }

@@ -18,6 +18,7 @@ struct abci_rpc_host {
     /* Once for each transaction that was queued. STATUS_OK: the node has it, or had it already. STATUS_UNAVAILABLE: no answer.
      * STATUS_NOT_ALLOWED: the node or the application refused it. `detail` is their reason. May queue more; may not close. */
     void (*done)(void *context, enum status status, const char *detail);
+    const char *libcurl; /* the file to load; NULL: the system's */
 };
 
 struct abci_rpc;

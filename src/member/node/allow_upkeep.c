@@ -38,14 +38,13 @@ static void allow_upkeep_on_exit(uv_process_t *process, int64_t exit_status, int
     uv_close((uv_handle_t *)process, allow_upkeep_on_closed);
 }
 
-/* The link leads to this version even after an upgrade. */
 static void allow_upkeep_start(struct node *node, struct allow_renewal *renewal, const struct allow_entry *entry) {
     char name[] = "credimus", command[] = "allow", option[] = "--renew", end[] = "--";
     char *directory = strdup(node->config->directory), *text = strdup(entry->text);
     char *arguments[] = {name, command, option, text, end, directory, NULL};
     CHECK(directory != NULL && text != NULL);
     const uv_process_options_t options = {
-        .exit_cb = allow_upkeep_on_exit, .file = "/proc/self/exe", .args = arguments};
+        .exit_cb = allow_upkeep_on_exit, .file = node->launch->commands, .args = arguments};
     int error = uv_spawn(node->loop, &renewal->process, &options);
     renewal->process.data = node;
     renewal->is_running = true;

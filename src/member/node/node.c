@@ -571,12 +571,11 @@ struct node_run_options {
     struct bridge bridge;
     struct mending mending;
     bool recover;
-    bool wants_history;
     bool takes_snapshots;
     bool again;
 };
 
-static int run_once(const char *member_dir, struct node_run_options *running) {
+static int run_once(const struct node_launch *launch, struct node_run_options *running) {
     struct node *node = calloc(1, sizeof *node);
     CHECK(node != NULL);
     node->config = calloc(1, sizeof *node->config);
@@ -586,11 +585,12 @@ static int run_once(const char *member_dir, struct node_run_options *running) {
     CHECK(node->config != NULL && node->certificate != NULL && node->pieces != NULL);
     struct config_detail detail;
     running->again = false;
-    node->wants_history = running->wants_history;
+    node->launch = launch;
+    node->wants_history = launch->wants_history;
     node->takes_snapshots = running->takes_snapshots;
     node->hold = node->witness.file = -1;
-    enum status status = node_config_load(member_dir, node->config, &detail);
-    if (status == STATUS_OK) status = directory_hold(member_dir, &node->hold, &detail);
+    enum status status = node_config_load(launch->directory, node->config, &detail);
+    if (status == STATUS_OK) status = directory_hold(launch->directory, &node->hold, &detail);
     if (status != STATUS_OK) {
         node_log(LOG_ERROR, "%s", detail.text);
         free_node(node);
@@ -613,16 +613,16 @@ static int run_once(const char *member_dir, struct node_run_options *running) {
     return exit_status;
 }
 
-int node_run(const char *member_dir, bool recover, bool wants_history) {
+int node_run(const struct node_launch *launch) {
     if (!library_will_do()) return 1;
     raise_descriptor_limit();
     node_reuse_buffers();
     (void)sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); /* else each of its allocations takes a lock */
-    struct node_run_options running = {.recover = recover, .wants_history = wants_history, .takes_snapshots = true};
+    struct node_run_options running = {.recover = launch->recover, .takes_snapshots = true};
     int exit_status = uv_loop_init(&running.loop);
     CHECK(exit_status == 0);
     do {
-        exit_status = run_once(member_dir, &running);
+        exit_status = run_once(launch, &running);
     } while (running.again);
     bridge_close(&running.bridge);
     uv_run(&running.loop, UV_RUN_DEFAULT);

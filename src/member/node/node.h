@@ -9,9 +9,16 @@
 
 #include <stdbool.h>
 
-/* Runs the member of this directory in the foreground until SIGINT or SIGTERM. `recover`: its ledger may be older than
- * what it signed, so it asks the others before it signs again. `wants_history`: a newcomer fetches the full history,
- * not a snapshot. Logs to standard error. Returns the exit status: 0, or 1 when it could not start or had to stop. */
-int node_run(const char *member_dir, bool recover, bool wants_history);
+struct node_launch {
+    const char *directory;
+    bool recover;       /* its ledger may be older than what it signed, so it asks the others before it signs again */
+    bool wants_history; /* a newcomer fetches the full history, not a snapshot */
+    const char *commands; /* a path that leads to this version of credimus even after an upgrade */
+    const char *libcurl;  /* the file to load on CometBFT; NULL: the system's */
+};
+
+/* Runs the member in the foreground until SIGINT or SIGTERM. Logs to standard error. Returns the exit status: 0, or 1 when it
+ * could not start or had to stop. */
+int node_run(const struct node_launch *launch);
 
 #endif

@@ -20,6 +20,7 @@
 #include "node/announce.h"
 #include "node/cometbft/bridge.h"
 #include "node/list_copies.h"
+#include "node/node.h"
 #include "node/notify.h"
 #include "node/turn.h"
 #include "recovery/backup_note.h"
@@ -98,6 +99,7 @@ struct file_watch {
 };
 
 struct node {
+    const struct node_launch *launch;
     struct node_config *config;
     uv_loop_t *loop; /* it outlives a restart from a snapshot, as does the bridge */
     struct bridge *bridge;

@@ -30,7 +30,7 @@ static void sender_on_done(void *context, enum status status, const char *detail
 static int sender_setup(void **state) {
     (void)state;
     socket_bed_open(&bed);
-    return (int)abci_rpc_open(&bed.loop, bed.text, &(struct abci_rpc_host){NULL, sender_on_done}, &sender.rpc, NULL,
+    return (int)abci_rpc_open(&bed.loop, bed.text, &(struct abci_rpc_host){.done = sender_on_done}, &sender.rpc, NULL,
                               0);
 }
 

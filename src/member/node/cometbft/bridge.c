@@ -87,7 +87,7 @@ static void bridge_on_broadcast(void *context, enum status status, const char *d
 
 static enum status bridge_open(struct bridge *bridge, struct node *node, char ret_detail[BRIDGE_SENTENCE_BYTES]) {
     const struct abci_server_host server = {bridge, bridge_on_request, bridge_on_connections};
-    const struct abci_rpc_host rpc = {bridge, bridge_on_broadcast};
+    const struct abci_rpc_host rpc = {bridge, bridge_on_broadcast, node->launch->libcurl};
     char address[CONFIG_SOCKET_BYTES];
     config_socket_resolve(node->config, node->config->cometbft.rpc, address);
     TRY(abci_rpc_open(node->loop, address, &rpc, &bridge->rpc, ret_detail, BRIDGE_SENTENCE_BYTES));
