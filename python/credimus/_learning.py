@@ -116,6 +116,8 @@ def whole(name: str, value: float, least: int = 0) -> int:
 
 def whole_seconds(name: str, duration: Duration, least: int = 0) -> int:
     """The same for a length of time."""
+    if isinstance(duration, str):
+        raise TypeError(f"{name} takes seconds or a timedelta, not the text {duration!r}")
     return whole(f"{name}, in seconds", seconds(duration), least)
 
 

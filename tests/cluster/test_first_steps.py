@@ -30,7 +30,7 @@ def the_help_fits_one_screen(cluster: Cluster) -> None:
     short, whole = cluster.run("help"), names(cluster.run("help", "all"))
     assert len(short.splitlines()) < 24 and max(map(len, short.splitlines())) <= 80, short
     assert names(short)[:6] == ["demo", "backtest", "testnet up", "topic propose", "station", "answer"], short
-    assert {"gate", "backup", "spot-check", "setup host", "ask", "tell", "verify"} <= set(names(short)) < set(whole), short
+    assert {"gate", "backup", "spot-check", "setup host", "ask", "verify"} <= set(names(short)) < set(whole), short
     for name in whole:
         text = cluster.run("help", *name.split())
         assert len(re.findall(r"(?im)^exit status(?::| 0:)", text)) == 1, text

@@ -50,7 +50,7 @@ def it_is_the_commands_code(folder: Path) -> None:
         ),
         ({path.stem: polars.read_csv(path, try_parse_dates=True) for path in FILES}, PRESENCE.to_dict("list")),
     ):
-        got = credimus.backtest_readings(frames, answers=answers, period="1m", liars=1, compare=True)
+        got = credimus.backtest_readings(frames, answers=answers, period=60, liars=1, compare=True)
         assert [[cell or "" for cell in row] for row in got] == wanted
         assert got.text == said, (got.text, said)
     assert list(pickle.loads(pickle.dumps(got))) == list(got)
@@ -101,7 +101,7 @@ def stations_earn_verdicts(cluster: Cluster) -> None:
                 station.read({"heat": heat, "noise": None}, FIRST_S + 60 * minute, asset=f"p{pump}")
             sent = station.exchange(member, "pumps", trust, until=FIRST_S + 60 * (minute + 1))
         new = {it.subject: "worn" if is_worn(int(it.subject[1:-21]), minute) else "sound" for it in sent}
-        cluster.wait_until(lambda: len(members[0].due("pumps")) == PUMPS, "the period is sealed")
+        cluster.wait_until(lambda: cluster.members[0].get("/v1/topics/pumps/record")["due"] == PUMPS, "it is sealed")
         cluster.settle()
         assert not any(member.answer("pumps", new, ack="final").refused for member in members[:2])
         truths |= new
