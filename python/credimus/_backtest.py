@@ -183,7 +183,7 @@ def backtest(
     check_same_cases(*parts, ("subjects", len(named), None))
 
     columns = (c_void_p * len(reports))(*map(address, reports))
-    run = _library.Backtest(len(known), len(reports), len(names.texts), columns, address(known), *terms.values())
+    run = _library.Backtest(len(known), len(reports), len(names.texts), columns, address(known), **terms)
     record = zeros("Q", library.credimus_backtest_size() // 8 + 1)
     verdicts, reasons = zeros("b", len(known)), zeros("B", len(known))
     call(library.credimus_backtest_run, byref(run), *map(address, (verdicts, reasons, record)), 8 * len(record))
