@@ -3,7 +3,7 @@
 usage: test_backtest.py [streams]
 
 With `streams`, the sensors are public ones. STREAMS names a folder of NAME.csv.xz, with the columns `subject`, `truth`
-and SENSOR:HYPOTHESIS. It prints the table of docs/trust/evaluation.md.
+and SENSOR:HYPOTHESIS.
 """
 
 import csv
@@ -41,6 +41,7 @@ class Model:
         self.liars, self.every = (sensors - 1) // 3, range(count)
         self.weights, self.thresholds = [0.25] * sensors, [2.0] * count
         self.answered, self.wrong, self.credit = [0] * count, [0] * count, [0] * count
+        self.staked, self.confirmed, self.doubtful, self.peaks = [0] * count, [0] * count, [0] * count, [0.0] * count
 
     def lead(self, rows: list[list[float]], a: int, b: int) -> float:
         terms = sorted((w * (row[a] - row[b]) for w, row in zip(self.weights, rows, strict=True)), reverse=True)
@@ -53,12 +54,24 @@ class Model:
         return None
 
     def verdict(self, call: int | None) -> int | None:
-        is_within = all(20 * self.wrong[b] <= self.answered[b] for b in self.every if b != call)
-        return call if call is not None and self.credit[call] >= 50 and is_within else None
+        """The call waits for its answer from now on."""
+        if call is None:
+            return None
+        is_within = all(20 * max(1, self.wrong[b]) <= self.answered[b] for b in self.every if b != call)
+        is_covered = self.credit[call] >= max(20, 4 * (self.staked[call] + 1))
+        is_verdict = is_within and is_covered and self.confirmed[call] >= 4 * (self.doubtful[call] + 1)
+        self.staked[call] += 1
+        self.doubtful[call] += is_verdict
+        return call if is_verdict else None
 
     def answer(self, rows: list[list[float]], call: int | None, verdict: int | None, truth: int) -> None:
         if call is not None:
-            self.credit[call] = min(100, max(0, self.credit[call] + (1 if call == truth else -4)))
+            self.peaks[call] = max(self.peaks[call] - 1 / 8, self.staked[call])
+            self.staked[call] -= 1
+            self.confirmed[call] += call == truth
+            self.doubtful[call] -= verdict == truth
+            moved = self.credit[call] + (1 if call == truth else -4)
+            self.credit[call] = min(100 + int(4 * self.peaks[call]), max(-self.staked[call], moved))
         self.answered[truth] += 1
         self.wrong[truth] += verdict not in (None, truth)
         allowed = min(1, (sum(self.answered) - self.answered[truth] + 1) / self.answered[truth]) / 20
@@ -67,7 +80,7 @@ class Model:
         doubts = [math.exp(-self.lead(rows, truth, b)) for b in self.every]
         for i, row in enumerate(rows):
             gain = row[truth] - sum(d * x for d, x in zip(doubts, row, strict=True)) / sum(doubts)
-            self.weights[i] = min(1, max(0, self.weights[i] + gain / 512))
+            self.weights[i] = min(1, max(0, self.weights[i] + gain / 2048))
 
 
 def modelled(stream: Stream) -> list[str]:
@@ -131,7 +144,8 @@ def refusal(folder: Path, *arguments: object, expect: int = 1) -> str:
 
 
 def office() -> Stream:
-    files = [list(csv.reader(path.read_text().splitlines()))[1:] for path in sorted(OFFICE.glob("*.csv"))]
+    paths = sorted({*OFFICE.glob("*.csv")} - {OFFICE / "presence.csv"})
+    files = [list(csv.reader(path.read_text().splitlines()))[1:] for path in paths]
     truths: list[str | None] = [row[1] for row in files.pop()]
     questions: list[list[Report]] = [[list(map(float, row[1:])) for row in rows] for rows in zip(*files, strict=True)]
     return Stream(["empty", "occupied"], questions, truths)
@@ -162,7 +176,7 @@ def real_sensors_get_the_models_verdicts(folder: Path) -> None:
         rows, record = result(folder, *save(folder, stream))
         outcomes = [row["outcome"] for row in rows]
         differ = sum(a != b for a, b in zip(outcomes, modelled(stream), strict=True))
-        assert differ <= len(rows) / 100 and record["decided"] > len(rows) / 3, (differ, record["decided"])
+        assert differ <= len(rows) / 100 and record["decided"] > len(rows) / 4, (differ, record["decided"])
         assert shares(stream, outcomes)[1] <= 0.05
         assert list(rows[0]) == ["subject", "status", "outcome", "reason", "truth"]
         assert all((row["status"] == "decided") == (row["reason"] == "") == (row["outcome"] != "") for row in rows)
@@ -222,13 +236,14 @@ def missing_answers_count_against_the_record(folder: Path) -> None:
 
 def the_terms_take_effect(folder: Path) -> None:
     files = save(folder, sure(1000))
-    assert result(folder, *files)[1]["decided"] == 900
-    assert result(folder, *files, "--answer-every", 300)[1]["decided"] == 700
-    assert result(folder, *files, "--waiting-max", 30)[1]["reasons"]["too_many_waiting"] == 9 * 70
+    assert result(folder, *files)[1]["decided"] == sum(map(bool, modelled(sure(1000)))) > 700
+    # Each hypothesis gets a verdict for every four confirmed calls: 150 and 300 of those, and then all 50 that remain.
+    assert result(folder, *files, "--answer-every", 300)[1]["decided"] == 2 * (37 + 75 + 50)
+    assert result(folder, *files, "--waiting-max", 30)[1]["decided"] == 2 * 12 + 8 * 30
     drawn = result(folder, *files, "--check-one-in", 4)[1]
-    assert 200 < drawn["answers"] < 300 and 400 <= drawn["decided"] <= 600 and drawn["waiting"] == 0, drawn
+    assert 200 < drawn["answers"] < 300 and 600 <= drawn["decided"] <= 748 and drawn["waiting"] == 0, drawn
     said = run(folder, *files, "--answers", "truth.csv", "--answer-every", 5000).stdout
-    assert "0 of 1,000 questions would get a verdict" in said and "needs 50 confirmed calls" in said, said
+    assert "0 of 1,000 questions would get a verdict" in said and "needs 20 confirmed calls" in said, said
 
 
 def odd_numbers_are_clamped_or_refused_by_name(folder: Path) -> None:
@@ -355,7 +370,7 @@ def an_inverted_sensor_shows_in_its_reputation(folder: Path) -> None:
     files = save(folder, sure(400))
     files[2].write_text(files[2].read_text().replace("loglik_a,loglik_b", "loglik_b,loglik_a"))
     said = run(folder, *(file.name for file in files), "--answers", "truth.csv").stdout
-    assert "m1.csv 0.38, m2.csv 0.12, m3.csv 0.38." in said and "proves no fault" in said, said
+    assert "m1.csv 0.32, m2.csv 0.18, m3.csv 0.32." in said and "proves no fault" in said, said
 
 
 def no_output_replaces_an_input(folder: Path) -> None:
@@ -373,7 +388,7 @@ def names_stay_text(folder: Path) -> None:
     rows = [(f"={i}", -9 * (i % 2), -9 * (1 - i % 2)) for i in range(300)]
     sensor = table(folder / "<i>.csv", "subject,<b>x,@y", rows)
     table(folder / "truth.csv", "subject,truth", ((f"'={i}", ("<b>x", "@y")[i % 2]) for i in range(300)))
-    rows_out, _ = result(folder, sensor, "--report", "record.html")
+    rows_out, _ = result(folder, sensor, "--report", "record.html", "--answer-every", 10)
     assert list(rows_out[-1].values()) == ["'=299", "decided", "'@y", "", "'@y"], rows_out[-1]
     html = (folder / "record.html").read_text()
     assert "&lt;b&gt;x" in html and "&lt;i&gt;.csv" in html and "<b>x" not in html and "<i>.csv" not in html

@@ -15,7 +15,7 @@ import polars
 import credimus
 
 OFFICE = Path(__file__).resolve().parents[2] / "examples" / "sensors"
-FILES = [path for path in sorted(OFFICE.glob("*.csv")) if path.stem != "truth"]
+FILES = [path for path in sorted(OFFICE.glob("*.csv")) if path.stem not in ("presence", "truth")]
 NAMES = ["empty", "occupied"]
 FRAMES = {path.stem: pandas.read_csv(path, index_col="subject") for path in FILES}
 TRUTHS = pandas.read_csv(OFFICE / "truth.csv", index_col="subject")["truth"]
@@ -33,7 +33,7 @@ def refuses(words: str, attempt: Callable[[], object], kind: type[Exception] = V
 
 def it_is_the_commands_code(folder: Path) -> None:
     frames, truths = {name: frame.copy() for name, frame in FRAMES.items()}, TRUTHS.copy()
-    frames["co2"].iloc[600:700] = frames["light"].iloc[690:720] = numpy.nan
+    frames["co2"].iloc[600:700] = frames["light"].iloc[690:720] = frames["temp"].iloc[680:700] = numpy.nan
     truths.iloc[900:905], truths.iloc[1500] = None, "?"
     for name, table in {**frames, "truth": truths}.items():
         table.dropna().to_csv(folder / f"{name}.csv")
