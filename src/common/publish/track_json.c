@@ -40,7 +40,7 @@ static void track_json_put_members(struct text *text, const struct track_view *v
         text_put_text(text, shown++ > 0 ? ", {\"name\": " : "{\"name\": ");
         text_put_string(text, view->members[m]);
         text_put_text(text, ", \"reputation\": ");
-        text_put_double(text, (double)view->track->reputations[m] / TRACK_REPUTATION_ONE);
+        track_json_put_ratio(text, view->track->reputations[m], TRACK_REPUTATION_ONE);
         text_put_text(text, "}");
     }
 }
