@@ -6,6 +6,7 @@
 #include "credimus/station.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <sys/resource.h>
 
 #include "base/check.h"
@@ -57,6 +58,7 @@ int main(int count, char **arguments) {
     uint64_t right = 0;
     CHECK(names != NULL && period_s % MINUTE_S == 0);
     MUST(credimus_station_open(&terms, &station, NULL));
+    (void)end_period(station, 0, FIRST_S, 0);
     for (uint64_t asset = 0; asset < assets; asset++)
         (void)snprintf(names[asset], NAME_BYTES, "pump-%05u", (unsigned)asset);
     for (uint64_t end_s = MINUTE_S; end_s <= days * DAY_S; end_s += MINUTE_S) {
