@@ -248,7 +248,7 @@ test('cluster readings public', python, args: [files('test_readings.py'), 'publi
   depends: credimus)
 foreach part : ['office', 'liars', 'files', 'answers', 'live']
   test('cluster station ' + part, python, args: [files('test_station.py'), part], env: memory_environment,
-    suite: ['cluster'] + (part == 'liars' ? ['main'] : []), depends: credimus)
+    suite: ['cluster'] + (part == 'files' ? ['main'] : []), depends: credimus)
 endforeach
 test('cluster fit llmbar', python, args: [files('test_fit.py'), 'llmbar'], env: cluster_environment, suite: 'cluster',
   depends: credimus)

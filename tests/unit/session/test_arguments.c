@@ -127,7 +127,7 @@ static void bad_options_leave_a_client_that_only_explains(void **state) {
         {{.url = url, .genesis_file = genesis}, "size"},
         {{.size = offsetof(struct credimus_client_options, waivers) - 1, .url = url, .genesis_file = genesis},
          "size"},
-        {{.size = size, .url = url, .genesis_file = genesis, .waivers = 16}, "waivers"},
+        {{.size = size, .url = url, .genesis_file = genesis, .waivers = 2 * CREDIMUS_ALLOW_REFUTED}, "waivers"},
         {{.size = SIZE_MAX, .url = url, .genesis_file = genesis}, "size"},
         {{.size = size, .genesis_file = genesis}, "either"},
         {{.size = size, .url = url, .directory = ".", .genesis_file = genesis}, "either"},
