@@ -2,7 +2,7 @@
 # Signatures are remembered by the linker's --wrap in this binary; the daemon's binary has nothing of it.
 cmd = meson.project_source_root() / 'src' / 'cmd'
 simulator = ['simulate.c', cmd / 'try/sim.c', cmd / 'try/sim_options.c', cmd / 'try/lab_program.c',
-  cmd / 'try/memory_disk.c', cmd / 'options.c', cmd / 'command.c', cmd / 'terminal/screen.c', cmd / 'typo.c']
+  cmd / 'try/memory_disk.c', cmd / 'options.c', cmd / 'command.c', cmd / 'sibling.c', cmd / 'terminal/screen.c', cmd / 'typo.c']
 wrapped = ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign', '-Wl,--wrap=local_find_member']
 simulate = executable('simulate', simulator, 'signature_memo.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
   override_options: file_by_file, link_args: wrapped)
