@@ -86,8 +86,8 @@ def check_votes(cluster: Cluster) -> None:
     assert (record(m3, "pumps")["answers"], record(m3, "pumps")["trusted"]) == (300, [])
     assert read(m3, "pumps", "p1")["answer_votes"] == {"m0": "worn", "m1": "sound", "m2": "sound"}
 
-    for truth in None, "outage", "sound":
-        assert vote(m2, "pumps", {"p0": truth}, correct=True)["accepted"] == 1
+    for member, truth in (m2, None), (m1, None), (m2, "outage"), (m2, "sound"):
+        assert vote(member, "pumps", {"p0": truth}, correct=True)["accepted"] == 1
     assert vote(m2, "pumps", {"p0": "worn"}, correct=True)["refused"][0]["error"] == "CORRECTED_ENOUGH"
 
 

@@ -266,7 +266,6 @@ static void plain_vote(struct track_oracle *oracle, const struct machine *machin
     if (truth->value >= (int32_t)oracle->hypotheses_count || one->answer == TRACK_PASSED_OVER || said == value)
         return;
     if ((said != TRACK_NONE && !truth->is_correction) || one->corrections[member] == 3) return;
-    const bool falls = needed == 1 || winner == one->answer || own == one->answer;
     for (uint32_t m = 0; m < machine_roster(machine)->members && !plain_has_answer(one); m++)
         if (plain_is_convicted(machine, m)) plain_drop_vote(one, m);
     if (own != TRACK_NONE) one->corrections[member]++;
@@ -274,6 +273,8 @@ static void plain_vote(struct track_oracle *oracle, const struct machine *machin
     one->is_drawn = true;
     uint32_t answer = plain_leader(oracle, machine, one, &most);
     if (answer == TRACK_NONE || most < needed) {
+        const bool falls =
+            needed == 1 || most >= needed || (own == one->answer && plain_votes_for(oracle, machine, one, own) == 0);
         const bool is_lost =
             one->answer == TRACK_NONE ? most + plain_votes_for(oracle, machine, one, TRACK_NONE) < needed : falls;
         answer = is_lost ? TRACK_UNKNOWN : one->answer;

@@ -32,6 +32,21 @@ static void liars_alone_neither_make_nor_change_an_answer(void **state) {
     rig_end(&rig);
 }
 
+static void a_liar_that_joins_an_answer_and_leaves_it_costs_no_stake(void **state) {
+    struct rig rig = polls_earned(4);
+    const uint32_t asked = rig_call(&rig, 30, 0);
+    (void)state;
+    assert_int_equal(rig_vote(&rig, 3, asked, 30, 0, false), STATUS_OK);
+    assert_int_equal(rig_vote(&rig, 0, asked, 30, 0, false), STATUS_OK);
+    const int64_t credit = rig_track(&rig)->record.of[0].credit;
+    assert_int_equal(rig_vote(&rig, 3, asked, 30, 1, true), STATUS_OK);
+    assert_true(polls_answer(&rig, asked) == 0 && rig_track(&rig)->record.of[0].credit == credit);
+    assert_true(rig_decide(&rig, 0) && rig_decide(&rig, 1));
+    assert_int_equal(rig_vote(&rig, 0, asked, 1, TRUTH_UNKNOWN, true), STATUS_OK);
+    assert_int_equal(polls_answer(&rig, asked), TRACK_UNKNOWN);
+    rig_end(&rig);
+}
+
 static void a_tie_leaves_no_truth_and_abstentions_outvote_nobody(void **state) {
     struct rig rig = rig_new(RULES_STAKES, 4, 2);
     const uint32_t tied = rig_call(&rig, 3, 0), known = tied + 1, unknown = tied + 2;
@@ -321,6 +336,7 @@ static void a_window_seals_the_oldest_period_first(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(liars_alone_neither_make_nor_change_an_answer),
+        cmocka_unit_test(a_liar_that_joins_an_answer_and_leaves_it_costs_no_stake),
         cmocka_unit_test(a_tie_leaves_no_truth_and_abstentions_outvote_nobody),
         cmocka_unit_test(a_bad_vote_is_refused_by_name_and_changes_nothing),
         cmocka_unit_test(a_convicted_members_votes_stop_counting_where_there_is_no_answer),

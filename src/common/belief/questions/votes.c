@@ -44,15 +44,22 @@ uint32_t poll_winner(const struct poll *poll) {
     return poll_is_won(poll, count) ? count.leader : TRACK_NONE;
 }
 
-/* Without a winner, a question waits only while a value can still get enough votes. An answer that earlier checkers have given stands,
- * until it is outvoted or one of them takes it back. */
+static bool poll_has_vote_for(const struct poll *poll, uint32_t value) {
+    for (uint32_t m = member_set_next(&poll->checkers, 0); m < MEMBERS_MAX;
+         m = member_set_next(&poll->checkers, m + 1))
+        if (vote_value(poll->votes[m]) == value) return true;
+    return false;
+}
+
+/* Without a winner, a question waits only while a value can still get enough votes. An answer stands until values with enough votes tie,
+ * or its last vote is taken back. If it fell sooner, a liar could join each first honest vote and leave again, and so forfeit every stake. */
 uint32_t poll_cast(struct poll *poll, uint32_t checker, uint32_t value, uint32_t answer) {
     const uint8_t before = poll->votes[checker];
-    const bool was_backed = answer != TRACK_NONE && (vote_value(before) == answer || poll_winner(poll) == answer);
     CHECK(member_set_has(&poll->checkers, checker) && vote_corrections(before) < TRUTH_CORRECTIONS_MAX);
     poll->votes[checker] = (uint8_t)(value + 1 + (before > 0 ? vote_corrections(before) + 1 : 0) * VOTE_CORRECTION);
     const struct poll_count count = poll_count(poll);
     if (poll_is_won(poll, count)) return count.leader;
-    if (answer != TRACK_NONE) return was_backed || poll->needed == 1 ? TRACK_UNKNOWN : answer;
-    return count.most + count.silent < poll->needed ? TRACK_UNKNOWN : TRACK_NONE;
+    if (answer == TRACK_NONE) return count.most + count.silent < poll->needed ? TRACK_UNKNOWN : TRACK_NONE;
+    const bool is_deserted = vote_value(before) == answer && !poll_has_vote_for(poll, answer);
+    return count.most >= poll->needed || poll->needed == 1 || is_deserted ? TRACK_UNKNOWN : answer;
 }
