@@ -160,20 +160,27 @@ static void answer_print_totals(FILE *out, const json_t *outcome, bool is_dry_ru
     (void)fputs(is_dry_run ? "; nothing was sent\n" : "\n", out);
 }
 
+/* Even if each of the rows that are left contradicts a call. */
+static bool answer_is_no_slip(const json_t *outcome, size_t rows_left) {
+    const long long calls = reply_whole(outcome, "calls") + (long long)rows_left,
+                    contradicted = reply_whole(outcome, "contradicted") + (long long)rows_left;
+    return calls < ANSWER_CALLS_MIN || 4 * contradicted < 3 * calls;
+}
+
 /* A correction can't give back the credit that a swapped column has cost. Until they are sent, those verdicts wait, which is safe. */
 static enum status answer_hold_back_slip(struct answering *answering) {
     if (answering->count < ANSWER_CALLS_MIN) return STATUS_OK;
     answering->is_dry_run = true;
-    TRY(answering_send(answering));
+    answering->is_enough = answer_is_no_slip;
+    const enum status status = answering_send(answering);
     answering->is_dry_run = false;
-    const long long calls = reply_whole(answering->outcome, "calls"),
-                    contradicted = reply_whole(answering->outcome, "contradicted");
-    if (calls < ANSWER_CALLS_MIN || 4 * contradicted < 3 * calls) return STATUS_OK;
+    answering->is_enough = NULL;
+    if (status != STATUS_OK || answer_is_no_slip(answering->outcome, 0)) return status;
     return importer_fail(
         answering->importer, STATUS_CONFLICT,
         "these answers contradict %lld of %lld calls, so none was sent. "
         "See whether the column of answers has slipped or is swapped. If it is right, the sensors have failed: send it with --contradict",
-        contradicted, calls);
+        reply_whole(answering->outcome, "contradicted"), reply_whole(answering->outcome, "calls"));
 }
 
 static int answer_report(const struct engine_run *run, const struct answering *answering, const char *file) {

@@ -203,6 +203,7 @@ enum status answering_send(struct answering *answering) {
     for (size_t from = 0, to; from < answering->count; from = to) {
         to = answering_end_of_piece(answering, from);
         TRY(answering_send_piece(answering, from, to));
+        if (answering->is_enough != NULL && answering->is_enough(answering->outcome, answering->count - to)) break;
     }
     return STATUS_OK;
 }

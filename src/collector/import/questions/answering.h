@@ -13,6 +13,8 @@ struct answering {
     const char *topic, *ack;
     bool is_correction;
     bool is_dry_run; /* the member only says what would become of them */
+    /* May be NULL. It ends a sending early, by the outcome so far and the rows that are left. */
+    bool (*is_enough)(const json_t *outcome, size_t rows_left);
     /* Is set. The totals have the names of the API's, and each refused row has a "line" in place of its "index". */
     json_t *outcome;
     /* Private. */

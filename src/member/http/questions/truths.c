@@ -45,6 +45,7 @@ struct truths_topic {
     struct http *http;
     const struct record_topic *record;
     bool is_correction;
+    uint32_t slot;      /* of its waiting questions; TOPICS_MAX if it has none */
     struct hash secret; /* of the draw */
 };
 
@@ -67,10 +68,9 @@ static enum status truths_judge_absent(const struct truths_topic *topic, struct 
                          "too late: the time in which this question's answer could be corrected has passed");
 }
 
-static bool truths_is_of_topic(const struct truths_topic *topic, const struct waiting_question *one) {
+static uint32_t truths_slot_of(const struct http *http, struct slice topic) {
     struct waiting_question first = {.link = 0};
-    return machine_waiting_next(http_machine(topic->http), topic->record->name, false, &first) &&
-           first.topic == one->topic;
+    return machine_waiting_next(http_machine(http), topic, false, &first) ? first.topic : TOPICS_MAX;
 }
 
 /* Whether any answer to this item's question is in the lane, and not executed yet. */
@@ -118,7 +118,7 @@ static int32_t truths_value_of(const struct topic_terms *terms, struct slice wor
 
 static bool truths_find(const struct truths_topic *topic, const struct question_id *id,
                         struct waiting_question *ret_one) {
-    return machine_find_waiting(http_machine(topic->http), id, ret_one) && truths_is_of_topic(topic, ret_one);
+    return machine_find_waiting(http_machine(topic->http), id, ret_one) && ret_one->topic == topic->slot;
 }
 
 /* A question whose subject the log has lost is listed as due by its id, so an id can stand for a subject. */
@@ -164,7 +164,7 @@ static void truths_refuse_rivals(struct truth_row *rows, uint32_t count) {
 }
 
 static enum status truths_judge_all(struct http *http, const struct record_topic *record, struct truths *truths) {
-    struct truths_topic topic = {http, record, truths->form.is_correction, {{0}}};
+    struct truths_topic topic = {http, record, truths->form.is_correction, truths_slot_of(http, record->name), {{0}}};
     TRY(replica_draw_secret(http_replica(http), &topic.secret));
     for (uint32_t i = 0; i < truths->form.count; i++) {
         truths->rows[i].index = i;
