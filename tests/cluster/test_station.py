@@ -1,6 +1,6 @@
 """`credimus station` and `answer` in real groups.
 
-usage: test_station.py office | liars | files | answers | live
+usage: test_station.py office | liars | files | answers | pipes | live
 
 office: seven members replay an office's readings, through kills, and get the verdicts of `backtest`. liars: the same
 with two loud liars. live: a real broker feeds four stations, and gets their verified verdicts back.
@@ -10,6 +10,7 @@ import csv
 import json
 import os
 import random
+import shlex
 import signal
 import socket
 import sqlite3
@@ -22,7 +23,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 import skips
-from cluster import SEED, Cluster, free_base_port
+from cluster import SEED, WATCHDOG_S, Cluster, free_base_port
 from stations import OFFICE, STATIONS, begin, command, decided, finish, minute, propose, verified, write
 
 PUMPS = "--topic", "pumps"
@@ -356,12 +357,108 @@ def live() -> None:
             assert (row["outcome"] == "worn") == is_worn(int(pump[1:]), seconds), row
 
 
+# Pipes.
+
+PIPED = "-", "--topic", "fast"
+
+
+def feed(station: "subprocess.Popen[str]", *lines: str, pause_s: float = 0) -> None:
+    assert station.stdin is not None
+    for line in lines:
+        station.stdin.write(f"{line}\n")
+        station.stdin.flush()
+        time.sleep(pause_s)
+
+
+def await_words(station: "subprocess.Popen[str]", words: str) -> None:
+    assert station.stdout is not None
+    assert any(words in line for line in station.stdout), words
+
+
+def begin_piped(cluster: Cluster, state: str, *first: str, topic: str = "fast") -> "subprocess.Popen[str]":
+    station = begin(cluster, "station", "m0", "-", "--topic", topic, "--state", state, stdin=subprocess.PIPE)
+    feed(station, *first)
+    await_words(station, "the sensor is")
+    return station
+
+
+def assets_that_come_one_by_one_are_not_taken_for_one(cluster: Cluster) -> None:
+    station = begin_piped(cluster, "words.db", '{"pump": "p1", "heat": 1}', topic="slow")
+    said = station.communicate('{"pump": "p2", "heat": 9}\n', timeout=WATCHDOG_S)[0]
+    assert station.returncode == 1 and "--column asset=" in said, said
+
+
+def a_number_in_another_spelling_costs_only_its_line(cluster: Cluster) -> None:
+    station = begin_piped(cluster, "commas.db", "time;heat", f"{stamp(time.time())};2,5")
+    feed(station, *(f"{stamp(time.time() + at / 10)};{heat}" for at, heat in enumerate(["1.234", "2,6", "2,7"])))
+    said = station.communicate(timeout=WATCHDOG_S)[0]
+    assert "line 3" in said and "line 4" not in said, said
+
+
+def a_file_that_is_moved_away_after_a_kill_leaves_nothing_behind(cluster: Cluster) -> None:
+    folder = Path(cluster.directory)
+    station = begin_piped(cluster, "killed.db", '{"heat": 1}')
+    feed(station, *['{"heat": 2}'] * 3, pause_s=1)
+    cluster.wait_until(lambda: (folder / "killed.db-wal").stat().st_size > 0, "it has committed")
+    station.kill()
+    station.communicate()
+    (folder / "killed.db").unlink()
+    past = write(folder, "past.csv", pump_rows(0, 5))
+    line = "station", "m0", past, "--topic", "slow", "--state", "killed.db", "--answer-every", 0
+    assert "1 reported" in command(folder, *line)
+
+
+def a_past_of_its_own_is_not_held_into_the_present(cluster: Cluster) -> None:
+    folder = Path(cluster.directory)
+    past = write(folder, "then.csv", ["time,asset,heat,truth", *(f"{minute(at)},old,{at},sound" for at in range(3))])
+    later = write(folder, "later.csv", ["time,asset,heat", f"{minute(6000)},new,1"])
+    line = "--topic", "slow", "--state", "past.db", "--answer-every", 0, "--since", minute(6000)
+    command(folder, "station", "m0", later, "--learn", past, *line)
+    with closing(sqlite3.connect(folder / "past.db")) as database:
+        assert database.execute("SELECT key FROM reports").fetchall() == [(f"{minute(6000)}new/",)]
+
+
+def the_service_ends_with_its_station(cluster: Cluster) -> None:
+    unit = (OFFICE.parents[1] / "packaging/systemd/credimus-station@.service.in").read_text()
+    line = shlex.split(unit.partition("ExecStart=")[2].partition("\n")[0].replace("$$", "$"))
+    given = {"CREDIMUS": os.path.abspath(cluster.binary), "MEMBER": "m0", "STATE_DIRECTORY": ".", "SOURCE": "cat"}
+    environment = {**os.environ, **given, "OPTIONS": "--topic none"}
+    with subprocess.Popen(line, cwd=cluster.directory, env=environment, stdin=subprocess.PIPE) as service:
+        assert service.wait(WATCHDOG_S) == 1
+
+
+def lines_without_a_time_that_waited_for_the_member_are_left_out(cluster: Cluster) -> None:
+    cluster.members[0].kill()
+    station = begin(cluster, "station", "m0", *PIPED, "--state", "waited.db", stdin=subprocess.PIPE)
+    await_words(station, "the station goes on")
+    feed(station, '{"heat": 1}', pause_s=6)
+    cluster.members[0].start()
+    said = station.communicate(timeout=WATCHDOG_S)[0]
+    assert "has waited in the pipe" in said and "reported," not in said, said
+
+
+def pipes() -> None:
+    with Cluster(4) as cluster:
+        propose(cluster, "fast", "sound,worn", "1s")
+        propose(cluster, "slow", "sound,worn", "1h")
+        for case in (
+            assets_that_come_one_by_one_are_not_taken_for_one,
+            a_number_in_another_spelling_costs_only_its_line,
+            a_file_that_is_moved_away_after_a_kill_leaves_nothing_behind,
+            a_past_of_its_own_is_not_held_into_the_present,
+            the_service_ends_with_its_station,
+            lines_without_a_time_that_waited_for_the_member_are_left_out,
+        ):
+            print(case.__name__, flush=True)
+            case(cluster)
+
+
 def main() -> None:
     if sys.argv[1] in ("office", "liars"):
         with Cluster(7) as cluster:
             replay_office(cluster, 2 * (sys.argv[1] == "liars"))
     else:
-        {"files": files, "answers": answers, "live": live}[sys.argv[1]]()
+        {"files": files, "answers": answers, "pipes": pipes, "live": live}[sys.argv[1]]()
 
 
 main()

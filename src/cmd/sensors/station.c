@@ -45,6 +45,7 @@ struct station_parent {
     void *copies[2]; /* their memory */
     size_t learned_count;
     bool has_started, has_ended;
+    uint64_t begun_us;
     uint64_t now_us;    /* as the child has said last, which may lag behind this clock but never lead it */
     enum status status; /* of the duty */
 };
@@ -62,6 +63,7 @@ static void station_answer_terms(const struct station_parent *parent, const stru
     uint8_t room[UPLINK_OWNER_BYTES];
     struct writer writer = writer_of(room, sizeof room);
     writer_put_u8(&writer, duty_is_new(&parent->duty));
+    writer_put_u64(&writer, parent->begun_us);
     writer_put_u32(&writer, link->period.length_s);
     writer_put_u32(&writer, link->period.offset_s);
     for (uint32_t h = 0; h < link->hypotheses_count; h++)
@@ -225,6 +227,7 @@ static int station_run(const struct invocation *invocation) {
     struct station_parent *parent = calloc(1, sizeof *parent);
     CHECK(parent != NULL);
     parent->invocation = invocation;
+    parent->begun_us = command_wall_us();
     parent->job = confined_job_of(invocation);
     parent->job.serve = station_serve;
     parent->job.context = parent;

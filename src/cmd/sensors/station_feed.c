@@ -28,6 +28,7 @@ struct station_feed {
     struct datalog_terms terms;
     const char *hypotheses[CREDIMUS_TRACK_HYPOTHESES_MAX];
     bool is_new;
+    uint64_t begun_us; /* of the command, which may then have waited for its member */
     struct writer frame;
     uint8_t room[STATION_FRAME_BYTES];
 };
@@ -63,6 +64,7 @@ static void station_feed_ask_terms(struct station_feed *feed) {
     struct reader reader = channel_reader(&answer);
     uint8_t is_new;
     MUST(reader_u8(&reader, &is_new));
+    MUST(reader_u64(&reader, &feed->begun_us));
     MUST(reader_u32(&reader, &feed->terms.period.length_s));
     MUST(reader_u32(&reader, &feed->terms.period.offset_s));
     while (reader.bytes > 0) MUST(channel_take_text(&reader, &feed->hypotheses[feed->terms.hypotheses_count++]));
@@ -158,7 +160,7 @@ static enum status station_feed_start(struct station_feed *feed, const char *nam
     TRY(datalog_options_conclude(&feed->options));
     log->now_us = now_us;
     if (!is_live) datalog_note_sparse(log, feed->options.hold);
-    station_feed_put(feed, FEED_START, command_wall_us());
+    station_feed_put(feed, FEED_START, is_live ? now_us : command_wall_us());
     writer_put_u8(&feed->frame, is_live);
     datalog_each_reading(log, station_feed_put_reading, feed);
     log->take = station_feed_put_reading;
@@ -206,8 +208,16 @@ static enum status station_feed_take_lines(struct station_feed *feed, struct inp
     return STATUS_OK;
 }
 
+/* Notes whether lines may have lain in the pipe for long, if it was last read at that time. */
+static void station_feed_judge_age(struct datalog *log, uint64_t read_us) {
+    const bool has_waited = poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, 0) > 0;
+    log->is_stale = has_waited && (log->is_stale || command_wall_us() > read_us + STATION_STALE_US);
+}
+
 static enum status station_feed_follow(struct station_feed *feed, struct input *rest) {
     struct datalog *log = &feed->options.log;
+    /* A new station's first two periods are judged as a file is. After that it goes on, whatever comes. */
+    const uint64_t judged_until_us = feed->is_new ? log->now_us + 2 * period_length_us(feed->terms.period) : 0;
     bool is_cut = false, is_over = false;
     for (uint64_t ticked_us = 0; !is_over;) {
         if (log->take == NULL && station_feed_is_recent(log)) TRY(station_feed_start(feed, rest->name, true));
@@ -216,14 +226,14 @@ static enum status station_feed_follow(struct station_feed *feed, struct input *
             station_feed_flush(feed);
         }
         left_outs_tell(&log->left_out, 10, log->importer->ports->note, log->importer->context);
-        const bool has_waited = poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, 0) > 0;
-        log->is_stale = has_waited && (log->is_stale || command_wall_us() > log->now_us + STATION_STALE_US);
+        station_feed_judge_age(log, log->now_us);
         const enum status status = pipe_read(log->importer, rest, STATION_TICK_MS);
         is_over = status == STATUS_NOT_FOUND;
         if (is_over && rest->bytes > 0) rest->text[rest->bytes++] = '\n';
         if (!is_over) TRY(status);
         log->now_us = command_wall_us();
         TRY(station_feed_take_lines(feed, rest, &is_cut));
+        if (log->now_us < judged_until_us) TRY(datalog_judge_words(log, rest->name));
     }
     return log->take == NULL ? station_feed_start(feed, rest->name, false) : STATUS_OK;
 }
@@ -250,12 +260,13 @@ static enum status station_feed_pipe(struct station_feed *feed) {
     struct datalog *log = &feed->options.log;
     struct input input, rest;
     bool is_open;
+    station_feed_judge_age(log, feed->begun_us);
     while (poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, STATION_IDLE_MS) == 0) {
         station_feed_put(feed, FEED_IDLE, command_wall_us());
         station_feed_flush(feed);
     }
-    log->now_us = command_wall_us();
     enum status status = pipe_load(log->importer, &input, &is_open);
+    log->now_us = command_wall_us();
     if (status != STATUS_OK) input_free(&input);
     TRY(status);
     if (!is_open) {

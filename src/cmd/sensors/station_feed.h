@@ -6,7 +6,7 @@
 #include "cmd/command.h"
 
 enum feed_record {
-    FEED_TERMS,   /* asks for: u8 is new, u32 period_s, u32 offset_s, and the hypotheses */
+    FEED_TERMS,   /* asks for: u8 is new, u64 begun_us, u32 period_s, u32 offset_s, and the hypotheses */
     FEED_LEARNED, /* u32 size, and a part of the station that has learned from --learn */
     FEED_IDLE,    /* u64 now_us; the pipe has brought nothing yet */
     FEED_START,   /* u64 now_us, u8 is live */

@@ -78,7 +78,9 @@ enum status datalog_begin_pipe(struct datalog *log, struct input *input, struct 
 /* One more line of the last file. On failure nothing more of that line is taken. */
 enum status datalog_read_line(struct datalog *log, char *line, size_t bytes, struct blame *ret_blame) MUST_USE;
 
-/* After a file of readings: refuses one in which words may tell assets apart, or that has no sensor. Says what is used. */
+/* Refuses the last file of readings if words in it may tell assets apart. */
+enum status datalog_judge_words(const struct datalog *log, const char *name) MUST_USE;
+/* After a file of readings: judges its words, and refuses one that has no sensor. Says what is used. */
 enum status datalog_judge_sensors(struct datalog *log, const char *name) MUST_USE;
 /* Whether it is evidence. A whole file also shows which columns never change. */
 bool datalog_is_sensor(const struct datalog *log, uint32_t sensor);

@@ -109,6 +109,11 @@ static void datalog_note_number(struct datalog_sensor *sensor, double number) {
     sensor->last = number;
 }
 
+static bool datalog_may_name_assets(const struct datalog_file *file, const struct datalog_sensor *sensor) {
+    return sensor->is_column && sensor->numbers == 0 && sensor->has_other_words && file->log->assets.count <= 1 &&
+           !file->roles.has[DATALOG_ASSET];
+}
+
 static bool datalog_counts_rows(const struct datalog_sensor *sensor) {
     return sensor->is_counter && sensor->numbers >= DATALOG_COUNTER_ROWS;
 }
@@ -150,6 +155,9 @@ static enum status datalog_take_reading(struct datalog_file *file, const struct 
     if (kind == DATALOG_WORD) datalog_note_word(sensor, written);
     if (kind == DATALOG_WORD && (sensor->numbers > 0 || !sensor->is_column))
         datalog_leave_out(file, row->record, datalog_no_number, written);
+    if (kind == DATALOG_WORD && file->log->take != NULL && datalog_may_name_assets(file, sensor))
+        datalog_leave_out(file, row->record,
+                          "it is a word that changes; if it names an asset, add --column asset=NAME", written);
     if (kind != DATALOG_NUMBER) return STATUS_OK;
     if (sensor->numbers == 0 && sensor->is_column)
         left_outs_add(&file->log->left_out, datalog_no_number, sensor->words, "\"%s\" in %.700s", sensor->word,
@@ -207,15 +215,20 @@ static enum status datalog_refuse_words(const struct datalog *log, const char *n
     return input_refuse(log->importer, name, STATUS_CONFLICT, &blame, "");
 }
 
+enum status datalog_judge_words(const struct datalog *log, const char *name) {
+    for (uint32_t s = log->file->first_sensor; s < log->sensors_count; s++)
+        if (datalog_may_name_assets(log->file, &log->sensors[s]))
+            return datalog_refuse_words(log, name, &log->sensors[s]);
+    return STATUS_OK;
+}
+
 enum status datalog_judge_sensors(struct datalog *log, const char *name) {
     const struct datalog_file *file = log->file;
     struct names used = {""}, unused = {""};
     uint32_t count = 0;
+    TRY(datalog_judge_words(log, name));
     for (uint32_t s = file->first_sensor; s < log->sensors_count; s++) {
         const struct datalog_sensor *sensor = &log->sensors[s];
-        if (sensor->is_column && sensor->numbers == 0 && sensor->has_other_words && log->assets.count <= 1 &&
-            !file->roles.has[DATALOG_ASSET])
-            return datalog_refuse_words(log, name, sensor);
         count += datalog_is_sensor(log, s);
         (void)names_add(datalog_is_sensor(log, s) ? &used : &unused, slice_of_text(sensor->name));
     }

@@ -91,6 +91,7 @@ enum status datalog_take_value(struct datalog_file *file, const struct named_row
     /* "--map 1=occupied" is about the truth, and not about a reading of 1. */
     const struct slice meant =
         guide->guide.maps.count > 0 ? guide_map(&guide->guide, cell.column, cell.value) : cell.value;
+    const bool had_thousands = file->has_thousands;
     enum status status = datalog_read_number(file, meant, ret_number);
     if (status == STATUS_NOT_A_NUMBER && meant.data != cell.value.data &&
         datalog_kind_of_word(meant, ret_number) == DATALOG_WORD)
@@ -100,10 +101,14 @@ enum status datalog_take_value(struct datalog_file *file, const struct named_row
     if (status == STATUS_BAD_VALUE)
         return advice_refuse(ret_blame, &cell, status,
                              "is ambiguous: write it without a thousands separator, and with a decimal point");
-    if (file->has_decimal_commas && file->has_thousands)
+    if (file->has_decimal_commas && file->has_thousands) {
+        /* A pipe goes on in the spelling that it had before. */
+        file->has_thousands = had_thousands;
+        file->has_decimal_commas = !had_thousands;
         return advice_refuse(
             ret_blame, &cell, STATUS_BAD_VALUE,
             "shows that this file has both decimal commas and numbers like 1.234: save it without thousands separators");
+    }
     *ret_kind = status == STATUS_OK ? DATALOG_NUMBER : datalog_kind_of_word(cell.value, ret_number);
     const bool is_marker =
         status == STATUS_OK && (!isfinite(*ret_number) || (*ret_number <= -99 && amount_is_marker(cell.value)) ||

@@ -166,9 +166,12 @@ static void state_file_key_at(uint64_t start_us, char ret_key[RFC3339_BYTES]) {
 
 /* Opening. */
 
-/* Under another name first, so that a file with this one is never empty or half made. */
+/* Under another name first, so that a file with this one is never empty or half made. A killed station leaves its log, which
+ * SQLite would apply to a new file with the same name. */
 static enum status state_file_create(struct state_file *file, const char *owner) {
     char part[PATH_MAX + sizeof ".part"];
+    (void)snprintf(part, sizeof part, "%s-wal", file->path);
+    (void)unlink(part);
     (void)snprintf(part, sizeof part, "%s.part", file->path);
     const int made = open(part, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (made < 0) return state_file_fail(file, STATUS_IO, "%s; name another file with --state", strerror(errno));

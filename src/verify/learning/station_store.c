@@ -73,7 +73,7 @@ static enum status station_take_name(struct reader *reader, struct slice *ret_na
     return reader_take(reader, bytes, ret_name);
 }
 
-static enum status station_load_asset(struct credimus_station *station, struct reader *reader) {
+static enum status station_load_asset(struct credimus_station *station, uint64_t skipped, struct reader *reader) {
     struct station_asset *asset;
     struct slice name;
     uint32_t count;
@@ -83,12 +83,15 @@ static enum status station_load_asset(struct credimus_station *station, struct r
     if (!station_fill_trends(station, asset)) return STATUS_NO_SPACE;
     TRY(reader_u32(reader, &asset->silent));
     TRY(stored_take_count(reader, station->sensors_count, &count));
-    for (uint32_t s = 0; s < count; s++) TRY(trend_load(reader, &asset->trends[s]));
+    for (struct trend *it = asset->trends; it < asset->trends + count; it++) {
+        TRY(trend_load(reader, it));
+        it->age = (uint32_t)num_min_u64(it->age + skipped, UINT32_MAX);
+    }
     asset->has_begun = station->is_open = true;
     return count > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-/* A later `since_us` of the terms skips the periods up to it. */
+/* A later `since_us` of the terms skips the periods up to it, and the last readings are so much older. */
 static enum status station_load_trends(struct credimus_station *station, struct reader *reader) {
     uint64_t start_us, aligned_us;
     uint32_t count, sensor;
@@ -103,7 +106,8 @@ static enum status station_load_trends(struct credimus_station *station, struct 
             return STATUS_BAD_VALUE;
     }
     TRY(reader_u32(reader, &count));
-    for (uint32_t i = 0; i < count; i++) TRY(station_load_asset(station, reader));
+    const uint64_t skipped = (station->start_us - start_us) / period_length_us(station->period);
+    for (uint32_t i = 0; i < count; i++) TRY(station_load_asset(station, skipped, reader));
     if (count == 0) return STATUS_OK;
     TRY(period_start_of(station->period, station->start_us, &aligned_us));
     return aligned_us == station->start_us ? STATUS_OK : STATUS_BAD_VALUE;
