@@ -7,6 +7,7 @@ with two loud liars. live: a real broker feeds four stations, and gets their ver
 """
 
 import csv
+import hashlib
 import json
 import os
 import random
@@ -418,6 +419,21 @@ def a_past_of_its_own_is_not_held_into_the_present(cluster: Cluster) -> None:
         assert database.execute("SELECT key FROM reports").fetchall() == [(f"{minute(6000)}new/",)]
 
 
+def it_goes_on_after_a_clock_that_was_ahead(cluster: Cluster) -> None:
+    path, ahead_us = Path(cluster.directory) / "ahead.db", (int(time.time()) + 86400) * 10**6
+    finish([begin_piped(cluster, path.name, '{"heat": 1}')])
+    with closing(sqlite3.connect(path)) as database, database:
+        part, trends = database.execute("SELECT part, bytes FROM parts ORDER BY part").fetchone()
+        at = trends.index(b"\n") + 17
+        body = trends[:at] + ahead_us.to_bytes(8, "big") + trends[at + 8 : -32]
+        database.execute("UPDATE parts SET bytes = ? WHERE part = ?", (body + hashlib.sha256(body).digest(), part))
+        database.execute("UPDATE station SET until_us = ?", (ahead_us,))
+    station = begin_piped(cluster, path.name, '{"heat": 1}')
+    feed(station, *['{"heat": 2}'] * 3, pause_s=1)
+    said = finish([station])[0]
+    assert "clock was set back" in said and "\n0 reported" not in said, said
+
+
 def the_service_ends_with_its_station(cluster: Cluster) -> None:
     unit = (OFFICE.parents[1] / "packaging/systemd/credimus-station@.service.in").read_text()
     line = shlex.split(unit.partition("ExecStart=")[2].partition("\n")[0].replace("$$", "$"))
@@ -446,6 +462,7 @@ def pipes() -> None:
             a_number_in_another_spelling_costs_only_its_line,
             a_file_that_is_moved_away_after_a_kill_leaves_nothing_behind,
             a_past_of_its_own_is_not_held_into_the_present,
+            it_goes_on_after_a_clock_that_was_ahead,
             the_service_ends_with_its_station,
             lines_without_a_time_that_waited_for_the_member_are_left_out,
         ):

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "learning/replay.h"
+#include "learning/station.h"
 
 #define DUTY_SECOND_US UINT64_C(1000000)
 /* A live period stays open for a tenth of its length, and at most so long, for readings that are on their way. */
@@ -239,6 +240,22 @@ static enum status duty_try_sending(struct station_duty *duty, uint64_t now_us) 
     return now_us - duty->refused_us < DUTY_REFUSED_US ? STATUS_OK : uplink_drop(&duty->link, duty->file);
 }
 
+/* After a clock that was ahead, all readings would be late until its time has really come. But if the group has sealed a later period, it
+ * is now that the clock is wrong. */
+static enum status duty_follow_clock(struct station_duty *duty, uint64_t now_us) {
+    const uint64_t start_us = duty_start_of(duty, now_us), reported_us = state_file_marks(duty->file)->until_us;
+    char time[RFC3339_BYTES];
+    uint64_t sealed_us;
+    if (reported_us <= now_us + DUTY_AHEAD_MAX_US) return STATUS_OK;
+    if (uplink_last_sealed(&duty->link, &sealed_us) != STATUS_OK || sealed_us > start_us) return STATUS_OK;
+    uplink_note(&duty->link,
+                "warning: this machine's clock was set back from %s; the station goes on from the present",
+                rfc3339_put(reported_us, RFC3339_SECONDS, time));
+    station_turn_back(duty->station, start_us);
+    duty->newest_us = duty->refused_us = 0;
+    return duty_blame(duty, state_file_turn_back(duty->file, start_us));
+}
+
 /* A tick that has waited in the channel behind a slow call only ends periods, so that the station catches up. */
 enum status duty_tick(struct station_duty *duty, uint64_t now_us) {
     const uint64_t until_us = now_us - duty_grace_us(duty), before = duty->reports;
@@ -249,6 +266,7 @@ enum status duty_tick(struct station_duty *duty, uint64_t now_us) {
         struct uplink_progress progress;
         const enum status status = duty_learn(duty, UINT64_MAX, 0, &progress);
         if (status != STATUS_UNAVAILABLE && status != STATUS_NOT_ALLOWED) TRY(status);
+        TRY(duty_follow_clock(duty, now_us));
         duty->looked_us = now_us;
     }
     TRY(duty_report_until(duty, until_us));

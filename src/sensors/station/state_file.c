@@ -44,6 +44,7 @@ static const char state_file_schema[] =
     X(READ_OUTBOX, "SELECT id, key, logliks FROM reports WHERE id > ? ORDER BY id")                                        \
     X(DROP_EMPTY, "DELETE FROM reports WHERE id > ? AND id <= ? AND example IS NULL")                                      \
     X(DROP_OLD, "DELETE FROM reports WHERE key < ? AND +id <= ?")                                                          \
+    X(DROP_AHEAD, "DELETE FROM reports WHERE key >= ?")                                                                    \
     X(DROP_FIRST, "DELETE FROM reports WHERE id <= ?")                                                                     \
     X(AWAITS, "SELECT 1 FROM reports WHERE key >= ? LIMIT 1")                                                              \
     X(TAKE_REPORT, "DELETE FROM reports WHERE key = ? RETURNING example")                                                  \
@@ -402,6 +403,14 @@ enum status state_file_forget_before(struct state_file *file, uint64_t start_us)
     char key[RFC3339_BYTES];
     state_file_key_at(start_us, key);
     return state_file_run(file, state_file_bind(file, STATE_FILE_DROP_OLD, "ti", key, file->last_sent));
+}
+
+enum status state_file_turn_back(struct state_file *file, uint64_t start_us) {
+    char key[RFC3339_BYTES];
+    state_file_key_at(start_us, key);
+    file->marks.until_us = num_min_u64(file->marks.until_us, start_us);
+    TRY(state_file_run(file, state_file_bind(file, STATE_FILE_DROP_AHEAD, "t", key)));
+    return state_file_commit(file, true);
 }
 
 /* Answers. */

@@ -56,5 +56,7 @@ enum status state_file_take_answer(struct state_file *file, const char *subject,
 enum status state_file_awaits(struct state_file *file, uint64_t start_us, bool *ret_awaits) MUST_USE;
 /* Forgets the sent reports on periods before this time, whose answers would come too late. */
 enum status state_file_forget_before(struct state_file *file, uint64_t start_us) MUST_USE;
+/* Forgets all reports on periods from this time on, and commits the station, which has been turned back to it. */
+enum status state_file_turn_back(struct state_file *file, uint64_t start_us) MUST_USE;
 
 #endif

@@ -299,3 +299,11 @@ enum status uplink_expects_answer(struct uplink *link, uint64_t start_us, bool *
     *ret_expects = search.found > 0;
     return STATUS_OK;
 }
+
+enum status uplink_last_sealed(struct uplink *link, uint64_t *ret_start_us) {
+    json_t *page;
+    TRY(uplink_get(link, &page, "/v1/topics/%s/cases?limit=1", link->topic));
+    if (!uplink_start_of(json_array_get(json_object_get(page, "cases"), 0), ret_start_us)) *ret_start_us = 0;
+    json_decref(page);
+    return STATUS_OK;
+}

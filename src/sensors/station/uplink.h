@@ -66,5 +66,7 @@ enum status uplink_learn(struct uplink *link, struct state_file *file, uint64_t 
 enum status uplink_pass_open(struct uplink *link, uint64_t before_us, uint64_t *ret_open) MUST_USE;
 /* Whether a due question on a period from `start_us` on has not been passed over by any checker. */
 enum status uplink_expects_answer(struct uplink *link, uint64_t start_us, bool *ret_expects) MUST_USE;
+/* The period of the topic's last sealed question, or 0. */
+enum status uplink_last_sealed(struct uplink *link, uint64_t *ret_start_us) MUST_USE;
 
 #endif

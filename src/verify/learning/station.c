@@ -283,6 +283,13 @@ bool station_advance(struct credimus_station *station, uint64_t until_us, struct
     return false;
 }
 
+void station_turn_back(struct credimus_station *station, uint64_t start_us) {
+    while (station->assets_count > 0) station_free_asset(station, station->assets[--station->assets_count]);
+    station->queue_count = 0;
+    station->is_open = station->is_closing = false;
+    station->start_us = start_us;
+}
+
 /* Examples: u64 start_us, u64 hash of the asset's name, and the inputs. */
 
 int credimus_station_next(struct credimus_station *station, uint64_t until_us,

@@ -64,6 +64,9 @@ int station_take(struct credimus_station *station, struct station_reading readin
 /* The fate of any reading with this time and value, whatever came before. `ret_value` is clamped. */
 int station_judge(struct period period, uint64_t time_us, double value, float *ret_value);
 
+/* For a clock that was ahead: forgets all assets and readings, and takes readings from this period on. The model stays. */
+void station_turn_back(struct credimus_station *station, uint64_t start_us);
+
 /* A report, whose inputs are the station's. */
 struct station_step {
     const struct station_asset *asset;
