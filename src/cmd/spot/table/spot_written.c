@@ -32,9 +32,19 @@ enum status spot_load_written(struct spot_table *table, bool is_resumed) {
         path);
 }
 
-static json_t *written_labels(const struct spot_table *table, size_t row) {
+/* Jansson 2.13 takes no key with a length. The caller frees it. */
+static char *written_key(const struct spot_table *table, size_t row) {
     const struct slice subject = lottery_subject(&table->votes->all, row);
-    return json_object_getn(table->written, (const char *)subject.data, subject.bytes);
+    char *key = strndup((const char *)subject.data, subject.bytes);
+    CHECK(key != NULL);
+    return key;
+}
+
+static json_t *written_labels(const struct spot_table *table, size_t row) {
+    char *key = written_key(table, row);
+    json_t *labels = json_object_get(table->written, key);
+    free(key);
+    return labels;
 }
 
 /* The size of the array if it lacks the answer. */
@@ -58,9 +68,9 @@ void spot_forget_written(const struct spot_table *table, size_t row, int8_t answ
 }
 
 static void written_add(const struct spot_table *table, size_t row) {
-    const struct slice subject = lottery_subject(&table->votes->all, row);
-    if (!json_is_array(written_labels(table, row)))
-        MUST(json_object_setn_new(table->written, (const char *)subject.data, subject.bytes, json_array()));
+    char *key = written_key(table, row);
+    if (!json_is_array(written_labels(table, row))) MUST(json_object_set_new(table->written, key, json_array()));
+    free(key);
     MUST(
         json_array_append_new(written_labels(table, row), json_string(spot_word(table->votes, table->reviews[row]))));
 }
