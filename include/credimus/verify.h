@@ -96,23 +96,6 @@ int credimus_judge(const uint8_t *certificate, size_t certificate_size, const ui
                    const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                    struct credimus_verdict *verdict, const char **step);
 
-/* Like credimus_judge, but trusts the members of a later epoch, so keys retired before it cannot forge a
- * certificate. Certificates from earlier epochs give CREDIMUS_INVALID; ask any member for a new one.
- *
- * `roster`  a trusted file from `credimus roster save`; another group's gives CREDIMUS_MISUSE */
-int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                             size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                             const struct credimus_policy *policy, void *scratch, size_t scratch_size,
-                             struct credimus_verdict *verdict, const char **step);
-
-/* Like credimus_judge_by_roster, or credimus_judge if `roster` is NULL, but returns the whole belief.
- *
- * `fault`  receives a static error message on failure; may be NULL */
-int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                          size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                          const struct credimus_policy *policy, void *scratch, size_t scratch_size,
-                          struct credimus_belief *belief, const char **fault);
-
 /* Like credimus_judge with `expect` as the only requirement, but returns 0 or an error code. */
 int credimus_verify(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
                     const char *expect, void *scratch, size_t scratch_size, struct credimus_verdict *verdict,
@@ -124,7 +107,7 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
 #define CREDIMUS_LIST    2 /* these are all of a topic's verdicts and disputes */
 #define CREDIMUS_TABLE   3 /* these are all of a topic's sealed cases in a range; only for credimus_trust_judge */
 
-/* A further result, of credimus_judge_claim only: the certificate may be valid, but it takes a newer release or a
+/* A further result, which credimus_judge never gives: the certificate may be valid, but it takes a newer release or a
  * later roster to tell. */
 #define CREDIMUS_NOT_CHECKED 4
 
@@ -183,12 +166,6 @@ struct credimus_claim {
     char topic[CREDIMUS_TOPIC_SIZE];
 };
 
-/* Like credimus_judge_belief, for every kind of claim. `demand` may be NULL. */
-int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
-                         struct credimus_claim *claim, const char **fault);
-
 /* How far liars could have moved a number, as decimals without the unit. In a round of a series, it holds the value of the honest
  * members alone. An end is empty if it is unbounded, and both are if the claim has no number. */
 struct credimus_range {
@@ -196,12 +173,6 @@ struct credimus_range {
     char low[CREDIMUS_NUMBER_SIZE];
     char high[CREDIMUS_NUMBER_SIZE];
 };
-
-/* Like credimus_judge_claim, and also writes `range` for CREDIMUS_HOLDS. */
-int credimus_judge_range(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
-                         struct credimus_claim *claim, struct credimus_range *range, const char **fault);
 
 /* What one member's evidence adds up to. */
 struct credimus_total {
@@ -229,8 +200,13 @@ struct credimus_promise {
     char text[CREDIMUS_SENTENCE_SIZE];                  /* that promise as a sentence, with its condition first */
 };
 
-/* Like credimus_judge_claim, and also writes `promise` for CREDIMUS_HOLDS. Only questions in the modes median and independent
- * make one. For any other claim `members` is 0, and both sentences are empty. */
+/* Like credimus_judge, for every kind of claim, and also writes `promise` for CREDIMUS_HOLDS. Only questions in the modes median
+ * and independent make one. For any other claim `members` is 0, and both sentences are empty.
+ *
+ * `roster`  NULL for the founders, or a trusted file from `credimus roster save`, so that keys retired before its epoch cannot
+ *           forge a certificate. Earlier epochs then give CREDIMUS_INVALID, and another group's file CREDIMUS_MISUSE.
+ * `demand`  may be NULL
+ * `fault`   receives a static error message on failure; may be NULL */
 int credimus_judge_promise(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
                            size_t genesis_size, const uint8_t *roster, size_t roster_size,
                            const struct credimus_demand *demand, void *scratch, size_t scratch_size,
@@ -268,12 +244,6 @@ struct credimus_listing {
         witnesses; /* at least so many members are behind anything in the list; or those behind the one subject */
     uint32_t withstands; /* this many liars can add nothing */
 };
-
-/* Like credimus_judge_claim, and also writes `listing` for CREDIMUS_HOLDS. */
-int credimus_judge_listing(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                           const struct credimus_demand *demand, void *scratch, size_t scratch_size,
-                           struct credimus_claim *claim, struct credimus_listing *listing, const char **fault);
 
 struct credimus_listing_entry {
     uint32_t state;      /* of the subject, and of all of a network: CREDIMUS_FREE and so on */
@@ -437,7 +407,7 @@ struct credimus_findings {
     uint64_t epoch; /* of its signers */
 };
 
-/* Like credimus_judge_claim and its kin in one. With a history, `scratch` has CREDIMUS_SCRATCH_SIZE bytes. */
+/* Like credimus_judge_promise, with all findings. With a history, `scratch` has CREDIMUS_SCRATCH_SIZE bytes. */
 int credimus_trust_judge(const struct credimus_trust *trust, const uint8_t *certificate, size_t certificate_size,
                          const struct credimus_inquiry *inquiry, void *scratch, size_t scratch_size,
                          struct credimus_findings *findings, const char **fault);

@@ -13,8 +13,6 @@
 static const char valid_from[] = "19500101000000Z";
 static const char valid_until[] = "99991231235959Z";
 static const char common_name[] = "credimus";
-/* 0.9.0 defers no write until all its peers have said this. */
-static const char early_votes[] = "early votes";
 static const char rules_prefix[] = "rules ";
 enum { PREFIX_BYTES = sizeof rules_prefix - 1, RULES_TEXT_BYTES = 24, RULES_DIGITS_MAX = 9 };
 
@@ -31,8 +29,7 @@ static bool certificate_set_name(X509 *certificate) {
     X509_NAME *name = X509_get_subject_name(certificate);
     (void)snprintf(rules, sizeof rules, "%s%d", rules_prefix, RULES_NEWEST);
     return name != NULL && x509_add_name(name, "CN", common_name) && x509_add_name(name, "O", rules) &&
-           x509_add_name(name, "OU", early_votes) && x509_add_name(name, "description", CREDIMUS_VERSION) &&
-           X509_set_issuer_name(certificate, name) == 1;
+           x509_add_name(name, "description", CREDIMUS_VERSION) && X509_set_issuer_name(certificate, name) == 1;
 }
 
 /* Parses "rules 12": a few digits with no sign, space or leading zero. */

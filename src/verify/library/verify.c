@@ -270,64 +270,11 @@ int credimus_judge(const uint8_t *certificate, size_t certificate_size, const ui
     return judging.answer;
 }
 
-int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                             size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                             const struct credimus_policy *policy, void *scratch, size_t scratch_size,
-                             struct credimus_verdict *verdict, const char **step) {
-    /* A NULL roster is an error, not a request for the genesis roster. */
-    static const uint8_t none[1];
-    struct slice file = roster != NULL ? slice_of(roster, roster_size) : slice_of(none, 0);
-    struct judging judging = {0};
-    enum status status =
-        library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size), file,
-                       library_demand_of(policy), scratch, scratch_size);
-    if (step != NULL) *step = judging.step;
-    if (status == STATUS_OK) library_fill_verdict(verdict, &judging);
-    return judging.answer;
-}
-
 static const char *library_fault(const struct judging *judging, struct slice certificate, void *scratch,
                                  size_t scratch_size) {
     bool is_foreign = judging->answer == CREDIMUS_INVALID &&
                       verify_is_foreign(certificate, &judging->genesis, scratch, scratch_size);
     return is_foreign ? "it belongs to another group" : judging->fault;
-}
-
-int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                          size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                          const struct credimus_policy *policy, void *scratch, size_t scratch_size,
-                          struct credimus_belief *belief, const char **fault) {
-    struct judging judging = {0};
-    enum status status =
-        library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                       slice_of(roster, roster_size), library_demand_of(policy), scratch, scratch_size);
-    if (status != STATUS_OK && fault != NULL)
-        *fault = library_fault(&judging, slice_of(certificate, certificate_size), scratch, scratch_size);
-    if (status == STATUS_OK) verify_fill_belief(belief, &judging);
-    return judging.answer;
-}
-
-/* Returns the answer. `judging` has the result if that is CREDIMUS_HOLDS. */
-static int library_judge_claim(struct judging *judging, struct slice file, struct slice genesis, struct slice roster,
-                               const struct credimus_demand *demand, void *scratch, size_t scratch_size,
-                               struct credimus_claim *claim, const char **fault) {
-    enum status status = library_verify(judging, file, genesis, roster,
-                                        demand != NULL ? *demand : library_demand_of(NULL), scratch, scratch_size);
-    if (status != STATUS_OK && fault != NULL) *fault = library_fault(judging, file, scratch, scratch_size);
-    if (status == STATUS_OK) library_fill_claim(claim, judging);
-    return judging->is_unchecked ? CREDIMUS_NOT_CHECKED : judging->answer;
-}
-
-int credimus_judge_listing(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                           const struct credimus_demand *demand, void *scratch, size_t scratch_size,
-                           struct credimus_claim *claim, struct credimus_listing *listing, const char **fault) {
-    struct judging judging = {0};
-    int answer =
-        library_judge_claim(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                            slice_of(roster, roster_size), demand, scratch, scratch_size, claim, fault);
-    if (answer == CREDIMUS_HOLDS) library_fill_listing(listing, &judging.result);
-    return answer;
 }
 
 static void library_fill_end(char to[CREDIMUS_NUMBER_SIZE], const struct record_belief *belief, int64_t end) {
@@ -340,18 +287,6 @@ static void library_fill_range(struct credimus_range *range, const struct record
     *range = (struct credimus_range){.members = belief->about.is_number ? belief->live.members : 0};
     library_fill_end(range->low, belief, belief->live.low);
     library_fill_end(range->high, belief, belief->live.high);
-}
-
-int credimus_judge_range(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
-                         struct credimus_claim *claim, struct credimus_range *range, const char **fault) {
-    struct judging judging = {0};
-    int answer =
-        library_judge_claim(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                            slice_of(roster, roster_size), demand, scratch, scratch_size, claim, fault);
-    if (answer == CREDIMUS_HOLDS) library_fill_range(range, &judging.result.belief);
-    return answer;
 }
 
 static void library_fill_promise(struct credimus_promise *promise, const struct verify_result *result) {
@@ -367,20 +302,15 @@ int credimus_judge_promise(const uint8_t *certificate, size_t certificate_size, 
                            const struct credimus_demand *demand, void *scratch, size_t scratch_size,
                            struct credimus_claim *claim, struct credimus_promise *promise, const char **fault) {
     struct judging judging = {0};
-    int answer =
-        library_judge_claim(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                            slice_of(roster, roster_size), demand, scratch, scratch_size, claim, fault);
-    if (answer == CREDIMUS_HOLDS) library_fill_promise(promise, &judging.result);
-    return answer;
-}
-
-int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
-                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
-                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
-                         struct credimus_claim *claim, const char **fault) {
-    struct credimus_listing listing;
-    return credimus_judge_listing(certificate, certificate_size, genesis, genesis_size, roster, roster_size, demand,
-                                  scratch, scratch_size, claim, &listing, fault);
+    const struct slice file = slice_of(certificate, certificate_size);
+    enum status status =
+        library_verify(&judging, file, slice_of(genesis, genesis_size), slice_of(roster, roster_size),
+                       demand != NULL ? *demand : library_demand_of(NULL), scratch, scratch_size);
+    if (status != STATUS_OK && fault != NULL) *fault = library_fault(&judging, file, scratch, scratch_size);
+    if (status != STATUS_OK) return judging.is_unchecked ? CREDIMUS_NOT_CHECKED : judging.answer;
+    library_fill_claim(claim, &judging);
+    library_fill_promise(promise, &judging.result);
+    return CREDIMUS_HOLDS;
 }
 
 static enum status library_compare(struct judging *judging, const struct credimus_trust *trust, struct slice file,

@@ -95,9 +95,10 @@ static void policy_then_one_of_four_answers(void **state) {
 }
 
 static int judge_by_roster(struct files *files, const void *roster, size_t bytes) {
-    return credimus_judge_by_roster(files->certificate.data, files->certificate.bytes, files->genesis.data,
-                                    files->genesis.bytes, roster, bytes, NULL, files->scratch, sizeof files->scratch,
-                                    &files->verdict, &files->step);
+    static struct credimus_findings findings;
+    return credimus_judge_promise(files->certificate.data, files->certificate.bytes, files->genesis.data,
+                                  files->genesis.bytes, roster, bytes, NULL, files->scratch, sizeof files->scratch,
+                                  &findings.claim, &findings.promise, &files->step);
 }
 
 /* What later members certify is judged in tests/vectors/formats. */
@@ -117,10 +118,10 @@ static void certificate_from_before_the_trusted_roster_then_invalid(void **state
     roster.epoch = roster.height = 1;
     roster_file_put(&writer, &chain, &roster);
     assert_int_equal(judge_by_roster(&files, text, writer.bytes), CREDIMUS_INVALID);
-    assert_string_equal(files.step, "the certificate is not of an epoch before that of the pinned roster");
+    assert_string_equal(files.step, "this certificate is older than the roster you trust");
     assert_int_equal(judge_by_roster(&files, text, writer.bytes - 1), CREDIMUS_MISUSE);
-    assert_string_equal(files.step, "the roster is one of this group");
-    assert_int_equal(judge_by_roster(&files, NULL, 0), CREDIMUS_MISUSE);
+    assert_string_equal(files.step, "the roster is damaged or belongs to another group");
+    assert_int_equal(judge_by_roster(&files, NULL, 0), CREDIMUS_HOLDS);
 }
 
 /* Whoever forges is told apart from whoever says something else, whatever is asked for. */

@@ -95,8 +95,8 @@ static void no_released_function_passes_a_spot_check(void **state) {
         const struct credimus_inquiry inquiry = {.demand = {.kind = kind, .topic = "fraud"}};
         assert_in_range(credimus_trust_judge(trust, file, size, &inquiry, scratch, size, &findings, NULL),
                         CREDIMUS_MISUSE, CREDIMUS_UNEXPECTED);
-        assert_in_range(credimus_judge_claim(file, size, genesis, genesis_size, NULL, 0, &inquiry.demand, scratch,
-                                             size, &findings.claim, NULL),
+        assert_in_range(credimus_judge_promise(file, size, genesis, genesis_size, NULL, 0, &inquiry.demand, scratch,
+                                               size, &findings.claim, &findings.promise, NULL),
                         CREDIMUS_MISUSE, CREDIMUS_UNEXPECTED);
         assert_int_equal(checks_judge(one, kind) == CREDIMUS_HOLDS, kind == CREDIMUS_CHECKED_TABLE);
     }

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 #include <jansson.h>
@@ -14,6 +15,7 @@ static const char *const answers[] = {"holds", "invalid", "misuse", "unexpected"
 static const json_t *cases;
 static uint8_t genesis[CREDIMUS_GENESIS_SIZE], scratch[CREDIMUS_SCRATCH_SIZE];
 static size_t genesis_size;
+static struct credimus_findings findings;
 
 static const char *claims_text(const json_t *json, const char *name) {
     return json_string_value(json_object_get(json, name));
@@ -37,9 +39,9 @@ static int claims_judge(const json_t *one, struct credimus_claim *ret_claim) {
     };
     if (kind != NULL) demand.kind = strcmp(kind, "list") == 0 ? CREDIMUS_LIST : CREDIMUS_ABSENCE;
     if (question != NULL) assert_int_equal(bytes_from_hex(slice_of_text(question), id, sizeof id), STATUS_OK);
-    return credimus_judge_claim((const uint8_t *)file, strlen(file), genesis, genesis_size, (const uint8_t *)roster,
-                                roster != NULL ? strlen(roster) : 0, &demand, scratch, sizeof scratch, ret_claim,
-                                NULL);
+    return credimus_judge_promise((const uint8_t *)file, strlen(file), genesis, genesis_size, (const uint8_t *)roster,
+                                  roster != NULL ? strlen(roster) : 0, &demand, scratch, sizeof scratch, ret_claim,
+                                  &findings.promise, NULL);
 }
 
 static void each_claim_gets_its_answer_and_only_a_valid_list_has_entries(void **state) {
@@ -71,20 +73,21 @@ static void claims_probe(const struct credimus_listing *listing, const json_t *p
 }
 
 static void a_listing_says_what_it_withstands_and_blocks(void **state) {
-    static const struct credimus_demand demand = {.kind = CREDIMUS_LIST};
+    static const struct credimus_inquiry inquiry = {.demand.kind = CREDIMUS_LIST};
+    struct credimus_trust *trust = malloc(credimus_trust_size());
     size_t probed = 0;
     (void)state;
+    assert_int_equal(credimus_trust_open(genesis, genesis_size, NULL, 0, trust), 0);
     for (size_t i = 0; i < json_array_size(cases); i++) {
         const json_t *one = json_array_get(cases, i), *probes = json_object_get(one, "probes");
         const struct slice file = slice_of_text(claims_text(one, "file"));
-        struct credimus_claim claim;
-        struct credimus_listing listing;
         struct credimus_listing_entry entry;
         uint64_t count = 0;
         if (probes == NULL) continue;
-        assert_int_equal(credimus_judge_listing(file.data, file.bytes, genesis, genesis_size, NULL, 0, &demand,
-                                                scratch, sizeof scratch, &claim, &listing, NULL),
-                         CREDIMUS_HOLDS);
+        assert_int_equal(
+            credimus_trust_judge(trust, file.data, file.bytes, &inquiry, scratch, sizeof scratch, &findings, NULL),
+            CREDIMUS_HOLDS);
+        const struct credimus_listing listing = findings.listing;
         json_t *counts =
             json_pack("{s:i, s:i, s:i, s:b}", "witnesses", (int)listing.witnesses, "withstands",
                       (int)listing.withstands, "free", (int)listing.exceptions, "covers", (int)listing.has_covers);
@@ -95,6 +98,7 @@ static void a_listing_says_what_it_withstands_and_blocks(void **state) {
         for (size_t p = 0; p < json_array_size(probes); p++, probed++)
             claims_probe(&listing, json_array_get(probes, p));
     }
+    free(trust);
     assert_true(probed > 0);
 }
 
@@ -104,16 +108,16 @@ static void functions_for_verdicts_pass_no_list_and_no_absence(void **state) {
         const json_t *one = json_array_get(cases, i);
         const char *text = claims_text(one, "file"), *answer = claims_text(one, "answer");
         const struct slice file = slice_of_text(text);
-        struct credimus_belief belief;
+        struct credimus_verdict verdict;
         if (claims_text(one, "roster") != NULL) continue;
         int expected = strstr(text, "\nbelief ") != NULL ? CREDIMUS_HOLDS : CREDIMUS_UNEXPECTED;
         if (strcmp(answer, "invalid") == 0) expected = CREDIMUS_INVALID;
         if (strcmp(answer, "not checked") == 0) expected = CREDIMUS_MISUSE;
-        assert_int_equal(credimus_judge_belief(file.data, file.bytes, genesis, genesis_size, NULL, 0, NULL, scratch,
-                                               sizeof scratch, &belief, NULL),
+        assert_int_equal(credimus_judge(file.data, file.bytes, genesis, genesis_size, NULL, scratch, sizeof scratch,
+                                        &verdict, NULL),
                          expected);
         int reason = credimus_verify(file.data, file.bytes, genesis, genesis_size, NULL, scratch, sizeof scratch,
-                                     &belief.verdict, NULL);
+                                     &verdict, NULL);
         assert_int_equal(reason == 0, expected == CREDIMUS_HOLDS);
     }
 }
@@ -140,8 +144,9 @@ static void a_list_meets_no_demand_on_a_belief(void **state) {
     struct credimus_claim claim;
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
-        assert_int_equal(credimus_judge_claim(file.data, file.bytes, genesis, genesis_size, NULL, 0, &rows[i].demand,
-                                              scratch, sizeof scratch, &claim, NULL),
+        assert_int_equal(credimus_judge_promise(file.data, file.bytes, genesis, genesis_size, NULL, 0,
+                                                &rows[i].demand, scratch, sizeof scratch, &claim, &findings.promise,
+                                                NULL),
                          rows[i].answer);
 }
 
