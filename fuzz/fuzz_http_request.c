@@ -5,6 +5,7 @@
 #include "api/events.h"
 #include "api/form.h"
 #include "fuzz_wire.h"
+#include "http/lists/taxii.h"
 #include "http/server/arguments.h"
 #include "http/server/resource.h"
 #include "http/server/state.h"
@@ -37,11 +38,12 @@ static void check_events(const char *text) {
     if (events_read_types(text, &types) == STATUS_OK) require(types > 0 && types <= EVENT_TYPES_ALL);
 }
 
-static void check_route(const char *method, const char *path) {
-    static struct request request;
+static void check_route(const struct route *table, const char *method, const char *path) {
+    static struct taxii_wanted wanted;
+    static struct request request = {.service_state = &wanted};
     struct route_match match;
     struct refusal refusal;
-    if (router_find(method, path, &match) != STATUS_OK) return;
+    if (router_find(table, method, path, &match) != STATUS_OK) return;
     for (int i = 0; i < ROUTE_KEYS_MAX; i++) {
         route_key *read = match.route->keys[i];
         struct slice key = match.keys[i];
@@ -55,9 +57,10 @@ static void check_route(const char *method, const char *path) {
 }
 
 /* The text as the value of every argument of every route. */
-static void check_arguments(const char *value) {
-    static struct request request;
-    for (const struct route *route = routes; route->method != NULL; route++) {
+static void check_arguments(const struct route *table, const char *value) {
+    static struct taxii_wanted wanted;
+    static struct request request = {.service_state = &wanted};
+    for (const struct route *route = table; route->method != NULL; route++) {
         for (const struct route_argument *argument = route->arguments; argument->name != NULL; argument++) {
             uint64_t most = argument->kind == &dockets_limit ? DOCKETS_TABLE_MAX : SEARCH_PAGE_MAX;
             request.limit = 1;
@@ -86,12 +89,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     check_cursor(text);
     check_events(text);
     check_taxii(text);
-    check_arguments(text);
+    check_arguments(routes, text);
+    check_arguments(taxii_service.routes, text);
     size_t before = strlen(text);
     size_t after = router_unescape(text);
     require(after <= before && strlen(text) == after);
     check_instance(text);
-    check_route(methods[data[0] % 4], text);
+    check_route(routes, methods[data[0] % 4], text);
+    check_route(taxii_service.routes, methods[data[0] % 4], text);
     free(text);
     return 0;
 }

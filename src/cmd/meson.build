@@ -27,6 +27,7 @@ cmd_library_sources = files(
   'setup/inviting.c', 'setup/own_addresses.c', 'setup/own_member.c', 'setup/site.c', 'setup/ticket.c', 'setup/undo.c',
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/purpose.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
+  'operate/services.c',
   'operate/health.c', 'operate/health_look.c', 'operate/health_view.c', 'operate/glance.c', 'operate/notifier.c',
   'operate/status.c', 'operate/traffic_view.c', 'operate/trouble.c',
   # Who may use a member's API.
@@ -107,5 +108,5 @@ cmd_lib = static_library('cmd', cmd_library_sources, stamp, checker_files, model
   c_args: version_argument, override_options: file_by_file + seldom_run)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)
 cmd_sources = files('main.c')
-member_program_sources = [files('operate/member_main.c'), stamp]
+member_program_sources = [files('operate/member_main.c', 'operate/services.c'), stamp]
 lab_program_sources = files('try/lab_main.c', 'try/lab.c', 'try/memory_disk.c', 'try/sim.c')

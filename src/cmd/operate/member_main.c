@@ -6,6 +6,7 @@
 #include <sys/prctl.h>
 
 #include "cmd/operate/handoff.h"
+#include "cmd/operate/services.h"
 #include "home/log.h"
 #include "home/owner.h"
 #include "node/node.h"
@@ -34,6 +35,7 @@ int main(void) {
     (void)fcntl(descriptor, F_SETFD, FD_CLOEXEC);
     (void)snprintf(commands, sizeof commands, "/proc/self/fd/%d", descriptor);
     const struct node_launch launch = {.directory = handoff_read(HANDOFF_DIRECTORY),
+                                       .services = member_services,
                                        .recover = *handoff_read(HANDOFF_RECOVER) == '1',
                                        .wants_history = *handoff_read(HANDOFF_HISTORY) == '1',
                                        .commands = commands,

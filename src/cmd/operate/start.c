@@ -10,6 +10,7 @@
 
 #include "cmd/command.h"
 #include "cmd/operate/handoff.h"
+#include "cmd/operate/services.h"
 #include "cmd/options.h"
 #include "cmd/sibling.h"
 #include "home/log.h"
@@ -59,6 +60,7 @@ static const char *start_become(const struct invocation *invocation, const struc
 /* A group needs its member more than the member needs fewer libraries, so a credimus that was copied alone runs it itself. */
 static int start_run(const struct invocation *invocation) {
     const struct node_launch launch = {.directory = invocation->arguments[0],
+                                       .services = member_services,
                                        .recover = option_given(invocation, OPTION_RECOVER),
                                        .wants_history = option_given(invocation, OPTION_HISTORY),
                                        .commands = "/proc/self/exe"};

@@ -196,6 +196,8 @@ enum http_readers {
     HTTP_READERS_NOBODY,
 };
 
+struct service;
+
 struct http_config {
     uv_loop_t *loop;                    /* outlives the server */
     const char *host;                   /* numeric or a name; NULL: 127.0.0.1 */
@@ -207,6 +209,8 @@ struct http_config {
     const struct http_backend *backend; /* copied */
     struct index *index;                /* borrowed until http_close returns */
     const char *audit_directory;        /* the member's; NULL: no audit log, and sightings stay in memory */
+    /* Ended by NULL (http/service.h), and borrowed until http_close returns. NULL: there are none. */
+    const struct service *const *services;
     enum http_readers readers;
     struct token_topics public_lists; /* anybody may read these as ROLE_LIST does, while they are TLP:GREEN */
     size_t body_bytes_max;            /* 0: HTTP_BODY_BYTES_MAX */

@@ -14,10 +14,6 @@
 #define ROUTE_FIRST_EPOCH   {"first_epoch", &argument_epoch, "0"}
 #define ROUTE_FROM          {"from", &argument_from, "0"}
 #define ROUTE_PAGED(limit)  {"cursor", &argument_cursor, NULL}, {"limit", &argument_limit, limit}
-#define ROUTE_TAXII_PAGED   {"added_after", &taxii_added_after, NULL}, {"limit", &taxii_limit, "1000"}, \
-                            {"next", &taxii_next, NULL}, {"match[spec_version]", &taxii_spec_versions, NULL}
-#define ROUTE_TAXII_VERSION {"match[version]", &taxii_versions, "last"}
-#define ROUTE_TAXII_MATCH   {"match[id]", &taxii_ids, NULL}, {"match[type]", &taxii_types, NULL}, ROUTE_TAXII_VERSION
 
 #define ROUTE_TAKES_BACK(disk) .worst_disk = (disk), .uses_reserve = true
 
@@ -205,23 +201,6 @@ const struct route routes[] = {
     {"GET", "/v1/problems/{error}", ROLE_NONE, .handle = problems_handle, .keys = {key_problem}},
     {"GET", "/", ROLE_NONE, .handle = page_handle},
     {"GET", "/web/{file}", ROLE_NONE, .handle = page_handle_file, .keys = {key_page_file}},
-
-    /* TAXII 2.1, which its own standard describes. */
-    {"GET", TAXII_DISCOVERY, ROLE_READ, .handle = taxii_handle_discovery},
-    {"GET", TAXII_ROOT, ROLE_READ, .handle = taxii_handle_root},
-    {"GET", TAXII_ROOT "collections/", ROLE_READ, .handle = taxii_handle_collections},
-    {"GET", TAXII_COLLECTION, ROLE_READ, .handle = taxii_handle_collection, .keys = {taxii_key_collection}},
-    {"GET", TAXII_COLLECTION "manifest/", ROLE_READ, .handle = taxii_handle_manifest,
-        .keys = {taxii_key_collection}, .arguments = {ROUTE_TAXII_PAGED, ROUTE_TAXII_MATCH}},
-    {"GET", TAXII_COLLECTION "objects/", ROLE_READ, .handle = taxii_handle_objects,
-        .keys = {taxii_key_collection}, .arguments = {ROUTE_TAXII_PAGED, ROUTE_TAXII_MATCH}},
-    {"GET", TAXII_COLLECTION "objects/{object}/", ROLE_READ, .handle = taxii_handle_objects,
-        .keys = {taxii_key_collection, taxii_key_object}, .arguments = {ROUTE_TAXII_PAGED, ROUTE_TAXII_VERSION}},
-    {"GET", TAXII_COLLECTION "objects/{object}/versions/", ROLE_READ, .handle = taxii_handle_versions,
-        .keys = {taxii_key_collection, taxii_key_object}, .arguments = {ROUTE_TAXII_PAGED}},
-    {"POST", TAXII_COLLECTION "objects/", ROLE_READ, .handle = taxii_handle_write, .keys = {taxii_key_collection}},
-    {"DELETE", TAXII_COLLECTION "objects/{object}/", ROLE_READ, .handle = taxii_handle_write,
-        .keys = {taxii_key_collection, taxii_key_object}, .arguments = {ROUTE_TAXII_PAGED, ROUTE_TAXII_VERSION}},
     {0},
 };
 /* clang-format on */

@@ -454,6 +454,7 @@ static enum status open_http(struct node *node) {
                                        .identity = identity,
                                        .backend = &backend,
                                        .index = node->index,
+                                       .services = node->launch->services,
                                        .readers = (enum http_readers)node->config->readers,
                                        .public_lists = node->config->public_lists,
                                        .audit_directory = node->config->directory,

@@ -9,8 +9,12 @@
 
 #include <stdbool.h>
 
+struct service;
+
 struct node_launch {
     const char *directory;
+    /* As in struct http_config. */
+    const struct service *const *services;
     bool recover;       /* its ledger may be older than what it signed, so it asks the others before it signs again */
     bool wants_history; /* a newcomer fetches the full history, not a snapshot */
     const char *commands; /* a path that leads to this version of credimus even after an upgrade */

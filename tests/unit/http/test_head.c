@@ -49,6 +49,9 @@ static void head_then_the_answer_says_what_is_wrong_or_who_asks(void **state) {
         {"GET", "/v1/token", "", 200, "{\"role\": null}"},
         {"GET", "/v1/token", "Authorization: Bearer " WORLD_TOKEN_WRITE "\r\n", 200, "{\"role\": \"write\"}"},
         {"GET", "/v1/token", "Authorization: Bearer wrong\r\n", 401, "UNAUTHORIZED"},
+        /* This member has no services. */
+        {"GET", "/taxii2/", "Accept: text/xml\r\n", 404, "/v1/problems/NOT_FOUND"},
+        {"GET", "/healthz", "X-TAXII-Content-Type: xml\r\n", 200, "healthy"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct client_answer answer =

@@ -10,8 +10,6 @@
 
 #include <cmocka.h>
 
-#include "http/lists/taxii.h"
-
 enum { OPERATIONS_MAX = 128, ARGUMENTS_MAX = ROUTE_ARGUMENTS_MAX, LINE_BYTES = 1024 };
 
 /* What the file says of one method of one path. */
@@ -144,12 +142,9 @@ static const struct operation *find_operation(const struct route *route) {
     return NULL;
 }
 
-/* The routes of TAXII come last, and have a standard of their own. */
-static bool is_documented(const struct route *route) { return route->method != NULL && !taxii_owns(route->path); }
-
 static void every_route_then_in_the_document(void **state) {
     (void)state;
-    for (const struct route *route = routes; is_documented(route); route++) assert_non_null(find_operation(route));
+    for (const struct route *route = routes; route->method != NULL; route++) assert_non_null(find_operation(route));
 }
 
 static void every_operation_of_the_document_then_a_route(void **state) {
@@ -157,7 +152,7 @@ static void every_operation_of_the_document_then_a_route(void **state) {
     for (unsigned i = 0; i < document.operations_count; i++) {
         const struct operation *operation = &document.operations[i];
         unsigned found = 0;
-        for (const struct route *route = routes; is_documented(route); route++) {
+        for (const struct route *route = routes; route->method != NULL; route++) {
             char path[128];
             normalize(route->path, path);
             found += strcmp(route->method, operation->method) == 0 && strcmp(path, operation->path) == 0;
@@ -175,7 +170,7 @@ static unsigned count_arguments(const struct route *route) {
 
 static void arguments_then_the_same_in_both(void **state) {
     (void)state;
-    for (const struct route *route = routes; is_documented(route); route++) {
+    for (const struct route *route = routes; route->method != NULL; route++) {
         const struct operation *operation = find_operation(route);
         assert_non_null(operation);
         if (operation->arguments_count != count_arguments(route))
@@ -188,7 +183,7 @@ static void arguments_then_the_same_in_both(void **state) {
 
 static void open_to_everybody_then_the_same_in_both(void **state) {
     (void)state;
-    for (const struct route *route = routes; is_documented(route); route++) {
+    for (const struct route *route = routes; route->method != NULL; route++) {
         const struct operation *operation = find_operation(route);
         assert_non_null(operation);
         assert_int_equal(operation->is_open, route->role == ROLE_NONE);

@@ -8,9 +8,11 @@
 
 #include <cmocka.h>
 
+#include "http/lists/taxii.h"
+
 static const struct route *expect_route(const char *method, const char *path, const char *pattern, const char *key) {
     struct route_match match;
-    assert_int_equal(router_find(method, path, &match), STATUS_OK);
+    assert_int_equal(router_find(routes, method, path, &match), STATUS_OK);
     assert_string_equal(match.route->path, pattern);
     assert_true(slice_equal(match.keys[0], slice_of_text(key)));
     return match.route;
@@ -24,15 +26,20 @@ static void known_paths_then_their_routes(void **state) {
     expect_route("HEAD", "/healthz", "/healthz", "");
 }
 
-static void every_row_then_found_by_its_own_path(void **state) {
-    (void)state;
-    for (const struct route *row = routes; row->method != NULL; row++) {
+static void expect_every_row(const struct route *table) {
+    for (const struct route *row = table; row->method != NULL; row++) {
         struct route_match match;
-        assert_int_equal(router_find(row->method, row->path, &match), STATUS_OK);
+        assert_int_equal(router_find(table, row->method, row->path, &match), STATUS_OK);
         assert_ptr_equal(match.route, row);
         for (int i = 0; i < ROUTE_KEYS_MAX; i++) assert_int_equal(match.keys[i].bytes > 0, row->keys[i] != NULL);
         assert_null(row->arguments[ROUTE_ARGUMENTS_MAX - 1].name);
     }
+}
+
+static void every_row_then_found_by_its_own_path(void **state) {
+    (void)state;
+    expect_every_row(routes);
+    expect_every_row(taxii_service.routes);
 }
 
 /* A family may have any name: what is a path of its own inside of it is none. */
@@ -42,11 +49,11 @@ static void family_with_slashes_in_its_name_then_all_of_it_is_the_key(void **sta
     expect_route("GET", "/v1/families/a/close", "/v1/families/{+family}", "a/close");
     expect_route("POST", "/v1/families/a/close/close", "/v1/families/{+family}/close", "a/close");
     expect_route("GET", "/v1/certificates/families/a/b", "/v1/certificates/families/{+family}", "a/b");
-    assert_int_equal(router_find("POST", "/v1/families/close", &match), STATUS_USAGE);
-    assert_int_equal(router_find("POST", "/v1/families//close", &match), STATUS_USAGE);
-    assert_int_equal(router_find("POST", "/v1/questions//reveal", &match), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("POST", "/v1/questions/a/b/reveal", &match), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v1/questions/a/reveal", &match), STATUS_USAGE);
+    assert_int_equal(router_find(routes, "POST", "/v1/families/close", &match), STATUS_USAGE);
+    assert_int_equal(router_find(routes, "POST", "/v1/families//close", &match), STATUS_USAGE);
+    assert_int_equal(router_find(routes, "POST", "/v1/questions//reveal", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find(routes, "POST", "/v1/questions/a/b/reveal", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find(routes, "GET", "/v1/questions/a/reveal", &match), STATUS_USAGE);
 }
 
 static void percent_in_a_path_then_decoded_or_left_alone(void **state) {
@@ -70,14 +77,14 @@ static void percent_in_a_path_then_decoded_or_left_alone(void **state) {
 static void unknown_paths_and_methods_then_refused(void **state) {
     (void)state;
     struct route_match match;
-    assert_int_equal(router_find("GET", "/nothing", &match), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v1/questions/", &match), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v1/status/", &match), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v2/status", &match), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v1/evidence", &match), STATUS_USAGE);
-    assert_int_equal(router_find("DELETE", "/v1/questions/abc", &match), STATUS_USAGE);
-    assert_int_equal(router_find("POST", "/metrics", &match), STATUS_USAGE);
-    assert_int_equal(router_find("get", "/metrics", &match), STATUS_USAGE);
+    assert_int_equal(router_find(routes, "GET", "/nothing", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find(routes, "GET", "/v1/questions/", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find(routes, "GET", "/v1/status/", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find(routes, "GET", "/v2/status", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find(routes, "GET", "/v1/evidence", &match), STATUS_USAGE);
+    assert_int_equal(router_find(routes, "DELETE", "/v1/questions/abc", &match), STATUS_USAGE);
+    assert_int_equal(router_find(routes, "POST", "/metrics", &match), STATUS_USAGE);
+    assert_int_equal(router_find(routes, "get", "/metrics", &match), STATUS_USAGE);
 }
 
 static void arguments_then_only_the_routes_own(void **state) {

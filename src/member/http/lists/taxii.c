@@ -68,7 +68,7 @@ static const char *taxii_collection_id(const struct request *request, char buffe
 /* False: the path names another one, and the request is answered. */
 static bool taxii_find_collection(struct request *request) {
     char id[INDICATOR_ID_BYTES];
-    struct slice named = request->taxii.collection;
+    struct slice named = taxii_wanted_by(request)->collection;
     if (slice_equal(named, slice_of_text(TAXII_ALIAS)) ||
         slice_equal(named, slice_of_text(taxii_collection_id(request, id))))
         return true;
@@ -169,11 +169,11 @@ static void taxii_answer_failure(struct request *request, int error) {
 /* Whether the collection has all that was certified when the request came. If not, it waits or is answered. */
 static bool taxii_is_current(struct request *request) {
     struct publisher *publisher = &http_index(request->http)->publisher;
-    if (request->taxii.pass == 0) {
-        request->taxii.pass = publisher_request(publisher);
+    if (taxii_wanted_by(request)->pass == 0) {
+        taxii_wanted_by(request)->pass = publisher_request(publisher);
         http_hurry(request->http);
     }
-    if (publisher->passes >= request->taxii.pass) return true;
+    if (publisher->passes >= taxii_wanted_by(request)->pass) return true;
     if (!waiting_add(request, TAXII_WAIT_MS))
         answer_sentence(request, STATUS_BUSY, "the collection is being brought up to date; try again in a moment");
     return false;
@@ -187,9 +187,9 @@ static bool taxii_lacks_object(struct sidecar *collection, const char *id) {
 static void taxii_serve(struct request *request, struct taxii_page page) {
     struct sidecar *collection = &http_index(request->http)->publisher.collection;
     if (!taxii_find_collection(request) || !taxii_is_current(request)) return;
-    bool is_found = sidecar_begin(collection) && !taxii_lacks_object(collection, request->taxii.object);
-    bool has_more =
-        is_found && collection_select(collection, &request->taxii.filter, request->limit, taxii_add_to_page, &page);
+    bool is_found = sidecar_begin(collection) && !taxii_lacks_object(collection, taxii_wanted_by(request)->object);
+    bool has_more = is_found && collection_select(collection, &taxii_wanted_by(request)->filter, request->limit,
+                                                  taxii_add_to_page, &page);
     if (!sidecar_commit(collection))
         taxii_answer_failure(request, collection->error);
     else if (is_found)

@@ -3,7 +3,7 @@
 #ifndef HTTP_TAXII_H
 #define HTTP_TAXII_H
 
-#include "http/server/router.h"
+#include "http/service.h"
 #include "index/collection.h"
 #include "publish/indicator.h"
 
@@ -20,8 +20,10 @@ struct taxii_wanted {
     uint64_t pass; /* of the publisher, which it waits for; 0: not requested yet */
 };
 
+extern const struct service taxii_service;
+
 /* taxii_head.c: what TAXII does differently from the rest of the API. */
-bool taxii_owns(const char *path);
+struct taxii_wanted *taxii_wanted_by(const struct request *request);
 /* Whether an Accept header, which may be NULL, allows TAXII 2.1. */
 bool taxii_is_acceptable(const char *accept);
 /* Refuses a client that wants another media type. */

@@ -7,8 +7,9 @@
 #include "codec/rfc3339.h"
 #include "http/server/request.h"
 
-/* This includes /taxii/, where clients of TAXII 2.0 look. */
-bool taxii_owns(const char *path) { return strncmp(path, "/taxii", strlen("/taxii")) == 0; }
+struct taxii_wanted *taxii_wanted_by(const struct request *request) {
+    return request->service_state;
+}
 
 /* Media types. */
 
@@ -88,12 +89,12 @@ bool taxii_refuse_version_1(struct request *request) {
 
 enum status taxii_key_collection(struct request *request, struct slice key, struct refusal *ret_refusal) {
     (void)ret_refusal;
-    request->taxii.collection = key;
+    taxii_wanted_by(request)->collection = key;
     return STATUS_OK;
 }
 
 enum status taxii_key_object(struct request *request, struct slice key, struct refusal *ret_refusal) {
-    struct taxii_wanted *wanted = &request->taxii;
+    struct taxii_wanted *wanted = taxii_wanted_by(request);
     if (key.bytes >= sizeof wanted->object || memchr(key.data, ',', key.bytes) != NULL)
         return refusal_say(ret_refusal, STATUS_NOT_FOUND, "there is no such object");
     memcpy(wanted->object, key.data, key.bytes);
@@ -105,7 +106,8 @@ enum status taxii_key_object(struct request *request, struct slice key, struct r
 
 /* `next` is the time at which the last object was added, so it says the same as `added_after`. */
 static enum status taxii_skip_to(struct request *request, uint64_t time_us) {
-    request->taxii.filter.added_after_us = num_max_u64(request->taxii.filter.added_after_us, time_us);
+    taxii_wanted_by(request)->filter.added_after_us =
+        num_max_u64(taxii_wanted_by(request)->filter.added_after_us, time_us);
     return STATUS_OK;
 }
 
@@ -139,19 +141,19 @@ static enum status taxii_take_list(const char *value, const char **ret_list) {
 }
 
 static enum status taxii_take_ids(struct request *request, const char *value) {
-    return taxii_take_list(value, &request->taxii.filter.ids);
+    return taxii_take_list(value, &taxii_wanted_by(request)->filter.ids);
 }
 
 static enum status taxii_take_types(struct request *request, const char *value) {
-    return taxii_take_list(value, &request->taxii.filter.types);
+    return taxii_take_list(value, &taxii_wanted_by(request)->filter.types);
 }
 
 static enum status taxii_take_spec_versions(struct request *request, const char *value) {
-    return taxii_take_list(value, &request->taxii.filter.spec_versions);
+    return taxii_take_list(value, &taxii_wanted_by(request)->filter.spec_versions);
 }
 
 static enum status taxii_take_versions(struct request *request, const char *value) {
-    return collection_versions_valid(value) ? taxii_take_list(value, &request->taxii.filter.versions)
+    return collection_versions_valid(value) ? taxii_take_list(value, &taxii_wanted_by(request)->filter.versions)
                                             : STATUS_BAD_VALUE;
 }
 

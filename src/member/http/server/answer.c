@@ -68,8 +68,8 @@ void answer_problem(struct request *request, const struct refusal *refusal, stru
 
 void answer_refusal(struct request *request, const struct refusal *refusal) {
     struct text text = {0};
-    if (request->is_taxii) {
-        taxii_answer_refusal(request, refusal);
+    if (request->service != NULL) {
+        request->service->refuse(request, refusal);
         return;
     }
     refusal_put(&text, refusal, request->instance);

@@ -1,10 +1,12 @@
 /* The head of a request: framing, route, caller and arguments, all checked before a byte of the body is kept. */
+#include <stdlib.h>
 #include <strings.h>
 
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
 #include "http/server/resource.h"
+#include "http/server/state.h"
 
 const char *head_value(const struct request *request, const char *name) {
     return MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
@@ -106,7 +108,7 @@ static enum status head_read_argument(struct head_query *query, const char *name
     if (argument == NULL)
         return refusal_say(query->refusal, STATUS_BAD_VALUE, "%.40s: there is no such argument", name);
     bool *is_given = &query->is_given[argument - query->request->route->arguments];
-    if (*is_given && query->request->is_taxii)
+    if (*is_given && query->request->service != NULL && query->request->service->refuses_repeats)
         return refusal_say(query->refusal, STATUS_BAD_VALUE, "%s: given twice", name);
     *is_given = true;
     enum status status = argument->kind->read(query->request, value);
@@ -142,9 +144,29 @@ static enum status head_read_patience(struct request *request, struct refusal *r
 
 /* The route. */
 
+static const struct route *head_routes(const struct request *request) {
+    return request->service != NULL ? request->service->routes : routes;
+}
+
+static void head_find_service(struct request *request) {
+    for (const struct service *const *at = request->http->services; *at != NULL; at++) {
+        if (strncmp(request->path, (*at)->prefix, strlen((*at)->prefix)) != 0) continue;
+        request->service = *at;
+        request->service_state = calloc(1, (*at)->request_bytes);
+        CHECK(request->service_state != NULL);
+        return;
+    }
+}
+
+static bool head_is_intercepted(struct request *request) {
+    for (const struct service *const *at = request->http->services; *at != NULL; at++)
+        if ((*at)->intercept(request)) return true;
+    return false;
+}
+
 static enum status head_refuse_method(struct request *request, const char *path, struct refusal *ret_refusal) {
     char methods[ROUTER_METHODS_BYTES];
-    router_methods(path, methods);
+    router_methods(head_routes(request), path, methods);
     answer_header(request, MHD_HTTP_HEADER_ALLOW, methods);
     (void)refusal_say(ret_refusal, STATUS_USAGE, "wrong method: this path only takes %s", methods);
     ret_refusal->code = MHD_HTTP_METHOD_NOT_ALLOWED;
@@ -154,9 +176,9 @@ static enum status head_refuse_method(struct request *request, const char *path,
 static enum status head_route(struct request *request, const char *method, const char *path,
                               struct refusal *ret_refusal) {
     struct route_match match;
-    enum status found = router_find(method, path, &match);
+    enum status found = router_find(head_routes(request), method, path, &match);
     if (found != STATUS_OK || !match.route->is_probe) TRY(access_check_rate(request, ret_refusal));
-    if (request->is_taxii) TRY(taxii_check_accept(request, ret_refusal));
+    if (request->service != NULL) TRY(request->service->check_head(request, ret_refusal));
     if (found == STATUS_NOT_FOUND) return refusal_say(ret_refusal, found, "there is no such path");
     if (found != STATUS_OK) return head_refuse_method(request, path, ret_refusal);
     request->route = match.route;
@@ -179,10 +201,10 @@ void head_read(struct request *request, const char *method, const char *path, co
     request->method = method;
     request->path = path;
     refusal_put_instance(path, request->instance);
-    request->is_taxii = taxii_owns(path);
+    head_find_service(request);
     enum status status = head_check_framing(request, version, &refusal);
     if (status == STATUS_OK) status = head_check_size(request, &refusal);
-    if (status == STATUS_OK && taxii_refuse_version_1(request)) return;
+    if (status == STATUS_OK && head_is_intercepted(request)) return;
     if (status == STATUS_OK) status = head_route(request, method, path, &refusal);
     if (status != STATUS_OK) answer_refusal(request, &refusal);
 }

@@ -16,7 +16,6 @@
 #include "http/lists/lists.h"
 #include "http/lists/lookup.h"
 #include "http/lists/sources.h"
-#include "http/lists/taxii.h"
 #include "http/lists/witnesses.h"
 #include "http/page.h"
 #include "http/questions/report_proofs.h"
@@ -25,6 +24,7 @@
 #include "http/server/ready.h"
 #include "http/server/router.h"
 #include "http/server/shares.h"
+#include "http/service.h"
 #include "http/snapshots.h"
 #include "index/search.h"
 #include "wire/juries/docket.h"
@@ -181,8 +181,8 @@ struct request {
     struct hosts_wanted hosts;
     struct own_answer own;
     struct own_wanted own_wanted;
-    bool is_taxii;
-    struct taxii_wanted taxii;
+    const struct service *service; /* whose path it has; NULL: the API's own */
+    void *service_state;
     enum ack ack;
     enum read read;
     bool has_patience;    /* it has the header Credimus-Wait, */

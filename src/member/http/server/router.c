@@ -25,10 +25,11 @@ static bool router_matches(const char *pattern, const char *path, struct slice *
     return *path == '\0' && (*pattern == '\0' || strcmp(pattern, "/") == 0);
 }
 
-enum status router_find(const char *method, const char *path, struct route_match *ret_match) {
+enum status router_find(const struct route *table, const char *method, const char *path,
+                        struct route_match *ret_match) {
     enum status status = STATUS_NOT_FOUND;
     if (strcmp(method, "HEAD") == 0) method = "GET";
-    for (const struct route *route = routes; route->method != NULL; route++) {
+    for (const struct route *route = table; route->method != NULL; route++) {
         struct route_match match = {.route = route};
         if (!router_matches(route->path, path, match.keys)) continue;
         status = STATUS_USAGE;
@@ -39,13 +40,13 @@ enum status router_find(const char *method, const char *path, struct route_match
     return status;
 }
 
-void router_methods(const char *path, char ret_methods[ROUTER_METHODS_BYTES]) {
+void router_methods(const struct route *table, const char *path, char ret_methods[ROUTER_METHODS_BYTES]) {
     static const char *const methods[] = {"GET", "HEAD", "POST", "DELETE"};
     struct route_match match;
     size_t bytes = 0;
     ret_methods[0] = '\0';
     for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++) {
-        if (router_find(methods[i], path, &match) != STATUS_OK) continue;
+        if (router_find(table, methods[i], path, &match) != STATUS_OK) continue;
         bytes += (size_t)snprintf(ret_methods + bytes, ROUTER_METHODS_BYTES - bytes, "%s%s", bytes > 0 ? ", " : "",
                                   methods[i]);
     }

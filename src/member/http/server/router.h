@@ -1,4 +1,4 @@
-/* Maps a method and path to a route. Each route is fully described by one row in routes.c. */
+/* Maps a method and path to a route. Each route is fully described by one row in routes.c, or in a service's table. */
 #ifndef HTTP_ROUTER_H
 #define HTTP_ROUTER_H
 
@@ -64,11 +64,12 @@ struct route_match {
 };
 
 /* STATUS_NOT_FOUND: no such path. STATUS_USAGE: the path exists, with another method. */
-enum status router_find(const char *method, const char *path, struct route_match *ret_match) MUST_USE;
+enum status router_find(const struct route *table, const char *method, const char *path,
+                        struct route_match *ret_match) MUST_USE;
 
 /* The methods of a path, for the Allow header: "GET, HEAD, POST". */
 enum { ROUTER_METHODS_BYTES = 32 };
-void router_methods(const char *path, char ret_methods[ROUTER_METHODS_BYTES]);
+void router_methods(const struct route *table, const char *path, char ret_methods[ROUTER_METHODS_BYTES]);
 
 /* Decodes %XX in place (RFC 3986, section 2.1) and returns the new length. Text with a bad escape, or with %00, which
  * would hide the rest, is left unchanged and so matches nothing. */

@@ -169,6 +169,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     filter_free(&request->lookup.filter);
     text_free(&request->witnesses.text);
     free(request->entries.page);
+    free(request->service_state);
     bans_free(&request->bans);
     text_free(&request->verdicts.text);
     text_free(&request->docket.lines);
@@ -412,12 +413,14 @@ static void set_limits(struct http *http, const struct http_config *config) {
 }
 
 static struct http *server_create(const struct http_config *config) {
+    static const struct service *const none[] = {NULL};
     struct http *http = calloc(1, sizeof *http);
     struct replica_status status;
     if (http == NULL) return NULL;
     http->loop = config->loop;
     http->backend = *config->backend;
     http->index = config->index;
+    http->services = config->services != NULL ? config->services : none;
     http->identity = https_identity_hold(config->identity);
     http->body_bytes_max = config->body_bytes_max != 0 ? config->body_bytes_max : HTTP_BODY_BYTES_MAX;
     server_set_access(http, config);

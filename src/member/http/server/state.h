@@ -43,6 +43,7 @@ struct http {
     uv_loop_t *loop;
     struct http_backend backend;
     struct index *index;
+    const struct service *const *services;   /* ended by NULL */
     struct api_token tokens[ROLE_ADMIN + 1]; /* those of the files, by role; ROLE_NONE: there is none */
     const struct token_table *tokens_seen;   /* the named ones, borrowed; NULL: they may have changed */
     bool is_pumping;
