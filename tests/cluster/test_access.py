@@ -32,7 +32,7 @@ LIMITED = re.compile(
     r"/v1/(evidence|retract|topics|juries|status|verdicts|genesis|successors|handovers/.*|token"
     r"|certificates/\{question\}(/report)?|questions/\{question\}(/evidence|/history)?|topics/\{topic\}"
     r"(/(reports|lookup|question|rounds|current|cases|table|certificate|list|witnesses|objections|entries|moves"
-    r"|answers|assets|due|record|spot-checks.*))?)")
+    r"|answers(/table)?|assets|due|record|spot-checks.*))?)")
 
 
 def all_routes() -> list[tuple[str, str]]:
