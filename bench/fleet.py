@@ -12,6 +12,7 @@ result. The first third of the periods is not measured.
 import argparse
 import json
 import random
+import signal
 import subprocess
 import sys
 import threading
@@ -29,7 +30,7 @@ import jury
 from combine import measure
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests" / "cluster"))
-from cluster import Cluster
+from cluster import Cluster, Member
 
 STATIONS, PUMPS, SENSORS = 7, 100, ("heat", "noise", "current")
 
@@ -106,6 +107,13 @@ def write_truths(path: Path, starts: range, options: argparse.Namespace) -> None
     path.write_text("time,asset,truth\n" + "".join(rows))
 
 
+def disk_at_rest(member: Member) -> int:
+    """A running member also has logs of recent writes, which stay level. So does its station's file."""
+    member.kill(signal.SIGTERM)
+    files = [path for path in Path(member.directory).iterdir() if not path.name.startswith("station-")]
+    return sum(path.stat().st_blocks * 512 for path in files)
+
+
 def live(binary: str, options: argparse.Namespace) -> None:
     with Cluster(4, binary) as cluster, ExitStack() as stack:
 
@@ -119,6 +127,8 @@ def live(binary: str, options: argparse.Namespace) -> None:
         for member in cluster.members[:3]:
             cluster.run("topic", "propose", member.directory, "t", *terms)
         cluster.settle()
+        disk = disk_at_rest(cluster.members[3])
+        cluster.members[3].start()
         first_s = (int(time.time()) + 3) // options.period * options.period + options.period
         starts = range(first_s, first_s + options.periods * options.period, options.period)
         write_truths(Path(cluster.directory) / "truth.csv", starts, options)
@@ -132,10 +142,10 @@ def live(binary: str, options: argparse.Namespace) -> None:
         for start in starts[: len(starts) // 3]:
             feed_period(pipes, start, options)
         pids = family(stations[3].pid)
-        cpu_s, disk = groups.cpu_seconds(pids), jury.disk_bytes(cluster.members[3])
+        cpu_s = groups.cpu_seconds(pids)
         for start in measured:
             feed_period(pipes, start, options)
-        cpu_s, disk = groups.cpu_seconds(pids) - cpu_s, jury.disk_bytes(cluster.members[3]) - disk
+        cpu_s = groups.cpu_seconds(pids) - cpu_s
         keys = {start: stamp(start).replace(".000", "") for start in measured}
         cluster.wait_until(lambda: all(counts[key] == options.assets for key in keys.values()), "all results")
         seen = {
@@ -144,7 +154,7 @@ def live(binary: str, options: argparse.Namespace) -> None:
             ],
             "a station's CPU in a period, ms": [1000 * cpu_s / len(measured)],
             "a station's memory, MB": [len(pids) * jury.mean_of(pids, "smaps_rollup", "Pss") / 1000],
-            "a member's disk for a period, kB": [disk / len(measured) / 1000],
+            "a member's disk for a period, kB": [(disk_at_rest(cluster.members[3]) - disk) / len(starts) / 1000],
         }
     title = f"{options.assets:,} assets, periods of {options.period} s"
     groups.print_rounds(title, len(measured), {what: {"Credimus": values} for what, values in seen.items()}, 2)

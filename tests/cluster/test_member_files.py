@@ -38,7 +38,9 @@ NEEDLESS = {
 }
 MAY_BE_DELETED = {"token-write", "token-read", "key.next", "key.old", "founding-log"}
 # A small member that is well and alone has none of these. test_mending.py removes the files of large batches.
+# test_station.py damages a station's file.
 ABSENT = {
+    "station-*.db",
     *("carried.items", "restored", "forgetful", "lane-closed", "backup-begun", "before-*", "*.damaged"),
     *("cometbft", "cometbft/config/*", "cometbft/data", "cometbft/data/*", "*.sock"),
     *("ledger.db?*", "*.db-shm", "*.db-journal", "token*.new", "*.part", "*.part-*"),
