@@ -392,7 +392,7 @@ class ListedAnswer(Structure):
         ("position", c_char * 32),
         ("subject", c_char * 401),
         ("truth", c_char * 129),
-        ("checkers", c_char * 1024),
+        ("checkers", c_char * 256),
     ]
 
 

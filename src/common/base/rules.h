@@ -92,8 +92,8 @@ enum {
     RULES_END_TIMES = 13,         /* the record of an asked question says when it has ended */
     RULES_WITHHOLDING = 13,       /* a spot check withholds verdicts that are mostly wrong, or hide a class */
 
-    RULES_STAKES = 14,       /* answers are votes and are logged, verdicts stake credit, and questions can have a period */
-    RULES_OLDEST_FIRST = 14, /* the questions that a block seals come out in the order of their periods and beginnings */
+    RULES_STAKES = 14,       /* answers are logged votes, verdicts stake credit, and questions can have a period */
+    RULES_OLDEST_FIRST = 14, /* the questions that a block seals come out by their periods and beginnings */
 
     RULES_HONEST_RANGE = 14, /* the value of a series' round lies within the honest readings */
 };
