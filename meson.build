@@ -1,5 +1,5 @@
 project('credimus', 'c',
-  version: '0.10.0',
+  version: '0.11.0',
   license: 'Apache-2.0',
   meson_version: '>=0.61.0',
   default_options: ['c_std=c17', 'warning_level=3', 'werror=false', 'buildtype=release', 'b_pie=true', 'b_ndebug=false'])
