@@ -15,7 +15,7 @@
 enum {
     TAG_BYTES = sizeof TAG - 1,
     RECORD_BYTES = TAG_BYTES + HASH_BYTES + KEY_BYTES + 8 + 8 + 8 + 4 + 8 + 8 + HASH_BYTES,
-    PLACES = 2,
+    WITNESS_PLACES = 2,
     PLACE_BYTES = 4096, /* a page each, so one can be updated during the other's writeback */
 };
 _Static_assert(RECORD_BYTES <= 512, "a disk writes a sector as a whole");
@@ -61,7 +61,7 @@ static enum status witness_take_record(const uint8_t bytes[RECORD_BYTES], struct
 }
 
 enum status witness_read(const char *directory, struct witness_record *ret_record) {
-    uint8_t bytes[PLACES * PLACE_BYTES];
+    uint8_t bytes[WITNESS_PLACES * PLACE_BYTES];
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
     int file;
@@ -72,7 +72,7 @@ enum status witness_read(const char *directory, struct witness_record *ret_recor
     (void)posix_fadvise(file, 0, 0, POSIX_FADV_RANDOM); /* reading ahead could put both slots into one folio */
     const ssize_t got = pread(file, bytes, sizeof bytes, 0);
     (void)close(file);
-    for (size_t i = 0; i < PLACES; i++) {
+    for (size_t i = 0; i < WITNESS_PLACES; i++) {
         struct witness_record record;
         if (got < (ssize_t)(i * PLACE_BYTES + RECORD_BYTES) ||
             witness_take_record(bytes + i * PLACE_BYTES, &record) != STATUS_OK)
@@ -85,9 +85,9 @@ enum status witness_read(const char *directory, struct witness_record *ret_recor
 
 /* The new file has its full size from the start. */
 static enum status witness_replace_file(const char *path, const struct witness_record *record) {
-    uint8_t bytes[PLACES * PLACE_BYTES] = {0};
+    uint8_t bytes[WITNESS_PLACES * PLACE_BYTES] = {0};
     struct config_detail detail;
-    struct writer writer = writer_of(bytes + record->count % PLACES * PLACE_BYTES, RECORD_BYTES);
+    struct writer writer = writer_of(bytes + record->count % WITNESS_PLACES * PLACE_BYTES, RECORD_BYTES);
     witness_put_record(&writer, record);
     return file_replace(path, 0600, slice_of(bytes, sizeof bytes), &detail);
 }
@@ -96,7 +96,7 @@ static enum status witness_replace_file(const char *path, const struct witness_r
  * and each slot comes back alone. */
 enum status witness_open(const char *directory, const struct witness_record *record, struct witness *ret_witness) {
     char path[CONFIG_PATH_BYTES];
-    struct witness witness = {.last = *record, .place = (record->count + 1) % PLACES};
+    struct witness witness = {.last = *record, .place = (record->count + 1) % WITNESS_PLACES};
     TRY(config_path(directory, WITNESS_FILE, path, sizeof path));
     enum status status = witness_replace_file(path, record);
     witness.file = open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
@@ -125,7 +125,7 @@ bool witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const s
 
 void witness_write_back(struct witness *witness) {
     (void)sync_file_range(witness->file, (off_t)witness->place * PLACE_BYTES, PLACE_BYTES, SYNC_FILE_RANGE_WRITE);
-    witness->place = (witness->place + 1) % PLACES;
+    witness->place = (witness->place + 1) % WITNESS_PLACES;
 }
 
 void witness_close(struct witness *witness) {
