@@ -156,7 +156,7 @@ static void track_html_put_outcomes(const struct track_html *html) {
     prose_put(
         prose,
         "<h2>By outcome</h2><p>Verdicts are those that named the outcome. Cases are the answered questions of which it was true: "
-        "found by a right verdict, missed by a wrong one, or left undecided.</p>\n<table><thead><tr><th>outcome");
+        "found by a right verdict, missed by a wrong one, or left undecided.</p>\n<div class=wide tabindex=0><table><thead><tr><th>outcome");
     for (size_t i = 0; i < OUTCOME_COLUMNS; i++) prose_put(prose, "<th>%s", outcome_headings[i]);
     prose_put(prose, "<tbody>\n");
     for (uint32_t h = 0; h < html->track->record.hypotheses_count; h++) {
@@ -165,7 +165,7 @@ static void track_html_put_outcomes(const struct track_html *html) {
         prose_put(prose, "<tr><th><bdi>%.*s</bdi>", PROSE_SLICE(html->words.hypotheses[h]));
         for (size_t i = 0; i < OUTCOME_COLUMNS; i++) prose_put(prose, "<td>%ju", counts[i]);
     }
-    prose_put(prose, "</table>\n");
+    prose_put(prose, "</table></div>\n");
 }
 
 static void track_html_put_promise(const struct track_html *html) {
