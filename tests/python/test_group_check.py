@@ -108,10 +108,10 @@ class GroupChecks(unittest.TestCase):
         MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers=["m1", "m0"])
         for why, error in ("fetching", TimeoutError), ("dropped", Refused):
             lacked = Refused({"status": 404, "error": "NOT_FOUND", "detail": "it is lacking", "spot_check": why})
-            with mock.patch("credimus._member.fetch_proofs", side_effect=lacked), self.assertRaises(error):
+            with mock.patch("credimus._gate.fetch_proofs", side_effect=lacked), self.assertRaises(error):
                 MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, timeout=2)
             lacked = Refused({"status": 404, "error": "UNKNOWN_QUESTION", "detail": "it is lacking", "verdict": why})
-            with mock.patch("credimus._member.fetch_proofs", side_effect=lacked), self.assertRaises(error):
+            with mock.patch("credimus._gate.fetch_proofs", side_effect=lacked), self.assertRaises(error):
                 MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, timeout=2)
         with self.assertRaisesRegex(UnexpectedVerdict, "the word of m0"):
             MEMBERS[1].gate("door", "first", GROUP.genesis, checked_within=3600, checkers="m00")

@@ -79,8 +79,8 @@ class Juries(unittest.TestCase):
         for case, demands in (1, {"expect": False}), (1, {"one_in": 1000}), (2, {}):
             self.assertRaises(UnexpectedVerdict, gate, case, **demands)
         self.assertRaisesRegex(UnexpectedVerdict, "no final verdict", gate, 2, one_in=20)
-        another = first.certificate(waiting.result().question), JuryProofs(first.table_certificate("door"))
-        with patch("credimus._member.await_answer", return_value=another):
+        another = first.certificate(waiting.result().question), "2", JuryProofs(first.table_certificate("door")), {}
+        with patch("credimus._gate.await_answer", return_value=another):
             self.assertRaises(UnexpectedVerdict, gate, 2)
         self.assertRaises(TimeoutError, list, first.verdicts(topic="door", follow=True, timeout=0.1))
         with socket.create_server(("127.0.0.1", 0)) as mute:
