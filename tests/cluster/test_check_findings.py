@@ -85,7 +85,7 @@ def a_reader_names_its_checkers(group: Cluster, chance: random.Random) -> None:
             jury.verify(saved, "--spot-check", "--checker", names, expect=status),
         ):
             assert ("the word of m0" in said) == (status == 3), said
-    assert "needs --spot-check" in jury.verify(saved, "--checker", "m0", expect=2)
+    assert "only with --spot-check" in jury.verify(saved, "--checker", "m0", expect=3)
 
 
 def a_reader_demands_every_case(group: Cluster, chance: random.Random) -> None:

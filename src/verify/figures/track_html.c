@@ -236,9 +236,9 @@ static void track_html_put_title(struct prose *prose, const struct track_report 
 
 void track_report_put_html(struct prose *prose, const struct track_report *report) {
     const struct track *track = report->view.track;
-    struct track_html html = {
-        prose, report, track,
-        .words = {&track->record, report->view.hypotheses, track->one_in, report->checker, report->check_one_in}};
+    struct track_html html = {prose, report, track,
+                              .words = {&track->record, report->view.hypotheses, track->one_in, report->checker,
+                                        .check_one_in = report->check_one_in}};
     char time[RFC3339_BYTES];
     track_html_find_points(&html);
     html_put_start(prose);

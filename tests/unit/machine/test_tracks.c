@@ -51,8 +51,11 @@ static void rig_answer_at_random(struct rig *rig, struct prng *prng, uint64_t sl
 static void rig_change_roles_at_random(struct rig *rig, struct prng *prng) {
     struct track_terms *terms = &rig->proposal.topic.terms.track;
     const uint32_t all = (1u << rig->members) - 1;
-    terms->checkers = prng_chance(prng, 1, 2) ? (struct name_list){0}
-                                              : rig_names(rig, (uint32_t)(prng_next(prng) | prng_next(prng)) & all);
+    terms->checkers = (struct name_list){0};
+    if (!prng_chance(prng, 1, 2)) {
+        const uint64_t some = prng_next(prng);
+        terms->checkers = rig_names(rig, (uint32_t)(some | prng_next(prng)) & all);
+    }
     terms->answers_needed = (uint32_t)prng_below(prng, num_min_u64(terms->checkers.count, 3) + 1);
     terms->stations = prng_chance(prng, 3, 4) ? (struct name_list){0} : rig_names(rig, all >> prng_below(prng, 3));
     terms->restarts += prng_chance(prng, 1, 8);
