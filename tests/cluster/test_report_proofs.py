@@ -178,6 +178,7 @@ def only_history_has_old_reports(cluster: Cluster, question: str, ballast: str) 
             assert verified(cluster, saved(late, question, "m1", "flow"))["loglik"] == ["-0.25"]
             continue
         assert "started from the snapshot" in log_of(late)
+        cluster.wait_until(lambda: "try again" not in refusal(late, question, "author=1&seq=1&index=0")[1], "recovery")
         for query in "author=1&observation=flow", "author=1&seq=1&index=0":
             error, detail = refusal(late, question, query)
             assert error == "NOT_FOUND" and "history begins at height" in detail and "--history" in detail, detail
