@@ -187,10 +187,10 @@ static bool processes_has_all_links(const json_t *status) {
 enum process_stage processes_stage(const struct invocation *invocation, const char *directory,
                                    const struct hash *chain, uint32_t member) {
     char hex[2 * HASH_BYTES + 1];
-    struct client *client = NULL;
+    struct client *client = client_try(invocation, directory);
     struct reply reply = {0};
     struct config_detail detail;
-    enum status status = client_open_quietly(invocation, directory, &client, &detail);
+    enum status status = client != NULL ? STATUS_OK : STATUS_UNAVAILABLE;
     if (status == STATUS_OK) {
         client_set_timeout(client, READY_SECONDS);
         status = client_call(client, "/v1/status", slice_of(NULL, 0), NULL, &reply, &detail);
