@@ -37,6 +37,12 @@ def sealed(cluster: Cluster, topic: str) -> int:
 # The office.
 
 
+def goes_on(stations: list["subprocess.Popen[str]"]) -> bool:
+    for station in stations:
+        assert not station.poll(), station.communicate()[0]
+    return True
+
+
 def replay_office(cluster: Cluster, liars: int) -> None:
     folder, files, topic = (
         Path(cluster.directory),
@@ -68,7 +74,9 @@ def replay_office(cluster: Cluster, liars: int) -> None:
     stations = [begin(cluster, *line) for line in lines]
     checkers = [begin(cluster, "answer", f"m{member}", "--from", answers, "--wait", *topic) for member in range(3)]
     for count in range(700, 8000, 1200) if liars == 0 else ():
-        cluster.wait_until(lambda count=count: sealed(cluster, "office") > count, f"{count} questions are sealed")
+        cluster.wait_until(
+            lambda count=count: goes_on(stations) and sealed(cluster, "office") > count, f"{count} sealed"
+        )
         victim = random.Random(count).randrange(7)
         stations[victim].kill()
         stations[victim].communicate()

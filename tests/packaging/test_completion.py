@@ -46,7 +46,7 @@ def check_bash(found):
     for name, options in found.items():
         offered = set(bash(*name.split(), "-"))
         assert offered == options - {"-h"}, f"{name}: {offered ^ options}"
-    assert sorted(bash("sta")) == ["start", "status"] and bash("key", "s") == ["show"] and bash("completion", "z") == ["zsh"]
+    assert sorted(bash("sta")) == ["start", "station", "status"] and bash("key", "s") == ["show"] and bash("completion", "z") == ["zsh"]
     assert bash("setup", "undo", "") == ["member", "host", "invite", "join", "admit"]
     assert bash("token", "add", "m0", "x", "--role", "rep") == ["report", "report,list", "report,own"]
     assert bash("follow", "--publish-marking", "a") == ["amber", "amber+strict"]

@@ -182,7 +182,8 @@ static enum status duty_await_answers(struct station_duty *duty, uint64_t until_
         if (status == STATUS_OK && (!awaits || progress.is_behind || (is_through && progress.answers == 0)))
             return STATUS_OK;
         if (status == STATUS_OK && progress.answers == 0) status = duty_look_around(duty, until_us, &is_through);
-        if (status != STATUS_OK) TRY(status == STATUS_UNAVAILABLE ? duty_pause(duty) : status);
+        if (status != STATUS_OK)
+            TRY(status == STATUS_UNAVAILABLE || status == STATUS_NOT_ALLOWED ? duty_pause(duty) : status);
         if (progress.answers == 0 && ++pauses == DUTY_PAUSES_UNTOLD)
             uplink_note(
                 &duty->link,

@@ -41,7 +41,9 @@ void uplink_free(struct uplink *link) {
 /* Of a call on the client. No waiting cures a wrong token or an ended topic. */
 static enum status uplink_judge(struct uplink *link, int code) {
     const char *name, *why = credimus_client_error(link->client, &name, NULL);
-    const bool is_away = code == CREDIMUS_E_TIMEOUT || code == CREDIMUS_E_UNREACHABLE;
+    /* A member that is killed or has just restarted can give an answer that is cut short, or does not verify yet. */
+    const bool is_away = code == CREDIMUS_E_TIMEOUT || code == CREDIMUS_E_UNREACHABLE ||
+                         (code == CREDIMUS_E_UNTRUSTED && link->terms != NULL);
     if (is_away && !link->is_away) uplink_note(link, "%s; the station goes on, and its reports wait", why);
     if (code == 0 && link->is_away) uplink_note(link, "the member answers again");
     link->is_away = is_away;
