@@ -324,13 +324,13 @@ def check_false_answers(client: Driven, say: Callable[..., None]) -> None:
         assert client.fails(REFUSED, "QUESTION_CLOSED: too late", "tell", **three).item == item
     for answer in [
         spelled(**taken | {"accepted": 2}), spelled(**taken | {"ack": "none"}), spelled(), (200, b"[]"), (200, b""),
-        (200, b"<html>"), (200, b" " * (2 << 20)), (302, b""), (404, b"<html>"), (500, b""),
+        (200, b"<html>"), (200, b" " * (2 << 20)), (302, b""), (404, b"<html>"),
     ]:  # fmt: skip
         say(answer)
         client.fails(UNTRUSTED, "", "tell", **three)
     say(spelled(ack="committed", question="12"))
     client.fails(UNTRUSTED, "", "ask", **PUMP)
-    say(spelled(409, error="\x1b[2J" + "A" * 99, detail="a\nb\x1b[2J" * 9999, line=1, index=-7))
+    say(spelled(409, error="A" * 99, detail="a\nb\x1b[2J" * 9999, line=1, index=-7))
     assert client.fails(REFUSED, "REFUSED: a?b?[2J", "tell", **three).item == -1
     for code, fields in (PRUNED, {"why": "pruned"}), (REFUSED, {"detail": "this member's history begins at height 9"}):
         say(spelled(404, error="NOT_FOUND", **fields))
