@@ -17,7 +17,6 @@ from ._backtest import Backtest, backtest_of
 from ._frames import Frame, interleaved, is_evidence
 from ._labels import Names, columns_of, hypotheses_of, some, text_of
 from ._learning import (
-    HEAP,
     HOLD,
     NUMBER,
     OUTAGE,
@@ -26,6 +25,7 @@ from ._learning import (
     Time,
     Trial,
     TrialResult,
+    heap,
     microseconds,
     spelt,
     whole,
@@ -227,7 +227,7 @@ def backtest_readings(
     names = hypotheses_of(_hypotheses_in(sources, truth, missing, otherwise) if hypotheses is None else hypotheses)
     if (usual := 0 if otherwise is None else names.find(otherwise)) is None:
         raise ValueError(f"otherwise: {otherwise!r} is none of {some(names.texts)}")
-    terms = DatasetTerms(HEAP, whole_seconds("period", period, 1), whole_seconds("period_offset", period_offset))
+    terms = DatasetTerms(heap(), whole_seconds("period", period, 1), whole_seconds("period_offset", period_offset))
     terms.limits_count, terms.limits, terms.otherwise = len(limits), (c_double * 15)(*limits), usual
     terms.until_us, terms.gaps_are_outages = 0 if until is None else microseconds(until), gaps is not None
     every = whole("answer_every", answer_every, 1) if answer_every is not None else int(answer_after is not None)

@@ -73,7 +73,9 @@ class TrialResult(Structure):
 
 
 _libc = ctypes.CDLL(None)
-HEAP = Heap(ctypes.cast(_libc.realloc, c_void_p), ctypes.cast(_libc.free, c_void_p))
+def heap() -> Heap:
+    """That of the C library."""
+    return Heap(ctypes.cast(_libc.realloc, c_void_p), ctypes.cast(_libc.free, c_void_p))
 
 library.credimus_station_open.argtypes = (POINTER(StationTerms), POINTER(c_void_p), FAULT)
 library.credimus_station_close.argtypes = library.credimus_dataset_close.argtypes = (c_void_p,)

@@ -12,7 +12,6 @@ from ._amounts import Duration
 from ._arrays import call, is_missing
 from ._labels import hypotheses_of, some, text_of
 from ._learning import (
-    HEAP,
     HOLD,
     MODEL,
     QUIET,
@@ -21,6 +20,7 @@ from ._learning import (
     StationStep,
     StationTerms,
     Time,
+    heap,
     microseconds,
     whole,
     whole_seconds,
@@ -71,7 +71,7 @@ class Station:
         self._examples: OrderedDict[str, bytes] = OrderedDict()
         self._unsent: list[StationReport] = []
         self._position = "0"
-        terms = StationTerms(HEAP, len(self.hypotheses), *self._terms[:2], whole("hold", hold), QUIET)
+        terms = StationTerms(heap(), len(self.hypotheses), *self._terms[:2], whole("hold", hold), QUIET)
         self._station = c_void_p()
         call(library.credimus_station_open, byref(terms), byref(self._station))
         finalize(self, library.credimus_station_close, self._station)
