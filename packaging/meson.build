@@ -9,7 +9,7 @@ library_pages = files('man/credimus_arrays.3', 'man/credimus_backtest.3', 'man/c
 library_pages += files('man/credimus_dataset.3', 'man/credimus_station.3')
 install_man(library_pages)
 meson.add_install_script(files('../scripts/link-manual'), get_option('mandir') / 'man3', library_pages, install_tag: 'man')
-foreach page : ['credimus.5', 'credimus-exchange.5', 'credimus-model.5', 'credimus-storage.5', 'credimus-tables.5']
+foreach page : ['credimus.5', 'credimus-exchange.5', 'credimus-model.5', 'credimus-releases.5', 'credimus-storage.5', 'credimus-tables.5']
   install_man(configure_file(input: 'man' / page, output: page, configuration: {'version': meson.project_version()}))
 endforeach
 
