@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "cmd/terminal/screen.h"
+#include "home/machine_clock.h"
 
 enum { SENTENCE_BYTES = 4096 };
 
@@ -99,11 +100,7 @@ int command_conclude(const struct invocation *invocation, enum status status, co
                                   : command_refuse(invocation, status_name(status), "%s", sentence);
 }
 
-uint64_t command_wall_us(void) {
-    struct timespec now;
-    MUST(clock_gettime(CLOCK_REALTIME, &now));
-    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-}
+uint64_t command_wall_us(void) { return machine_clock_us(CLOCK_REALTIME); }
 
 /* The original errno is gone and the buffer may be empty, so one more byte is written to
  * learn the reason. */

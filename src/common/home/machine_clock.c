@@ -14,7 +14,7 @@
 
 enum { MACHINE_CLOCK_ID_BYTES = 64, MACHINE_CLOCK_KERNEL_SLACK_S = 5 };
 
-static uint64_t machine_clock_us(clockid_t clock) {
+uint64_t machine_clock_us(clockid_t clock) {
     struct timespec now;
     MUST(clock_gettime(clock, &now));
     return now.tv_sec < 0 ? 0 : (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;

@@ -3,6 +3,8 @@
 #ifndef HOME_MACHINE_CLOCK_H
 #define HOME_MACHINE_CLOCK_H
 
+#include <time.h>
+
 #include "base/bytes.h"
 
 /* systemd hides the kernel's boot id from our services, so their units pass it in. */
@@ -19,6 +21,8 @@ struct clock_reading {
     uint64_t boot;      /* the same for all that share a kernel, and so a clock; 0: unknown */
 };
 
+/* One of the kernel's clocks alone, in microseconds. A confined process may call this. */
+uint64_t machine_clock_us(clockid_t clock);
 /* The first call may open a file, so a process makes it before it confines itself. */
 struct clock_reading machine_clock_read(void);
 /* Whether the kernel says that NTP, or the like, keeps the clock. Setting the clock ends that. */
