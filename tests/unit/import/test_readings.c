@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "codec/rfc3339.h"
+#include "reader/evidence/evidence_row.h"
 #include "reader/evidence/upload.h"
 #include "reader/field/amount.h"
 #include "reader/field/unit.h"
@@ -176,6 +177,15 @@ static void rounding_takes_halves_to_even(void **state) {
     }
 }
 
+static void a_period_alone_makes_no_series(void **state) {
+    json_t *topic = json_pack("{s:s,s:i,s:[s,s]}", "kind", "question", "period", 60, "hypotheses", "sound", "worn");
+    (void)state;
+    assert_int_equal(evidence_terms_of(&(struct upload_reading){.topic = topic}, NULL).kind, EVIDENCE_VOTES);
+    assert_int_equal(json_object_set_new(topic, "kind", json_string("series")), 0);
+    assert_int_equal(evidence_terms_of(&(struct upload_reading){.topic = topic}, NULL).kind, EVIDENCE_READINGS);
+    json_decref(topic);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(campbell_has_units_and_markers),
@@ -184,6 +194,7 @@ int main(void) {
         cmocka_unit_test(line_protocol_has_tags_fields_and_escapes),
         cmocka_unit_test(senml_adds_its_base_fields),
         cmocka_unit_test(plain_tables_name_units_in_headers_or_values),
+        cmocka_unit_test(a_period_alone_makes_no_series),
         cmocka_unit_test(rounding_takes_halves_to_even),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -6,8 +6,9 @@ struct evidence_terms evidence_terms_of(const struct upload_reading *reading, co
     const json_t *json = reading->topic;
     if (json == NULL && question != NULL && reading->belief != NULL)
         json = reading->belief(reading->context, question);
+    const char *kind = json_string_value(json_object_get(json, "kind"));
     /* A question has its measure apart. */
-    const bool is_series = json_object_get(json, "period") != NULL && json_object_get(json, "roles") == NULL;
+    const bool is_series = kind != NULL && strcmp(kind, "series") == 0;
     const json_t *number = is_series ? json : json_object_get(json, "number");
     const json_t *decimals = json_object_get(number, "decimals");
     const char *unit = json_string_value(json_object_get(number, "unit"));
