@@ -85,6 +85,7 @@ void examples_save(const struct examples *examples, uint32_t blocks, struct writ
 enum status examples_load(struct examples *examples, uint32_t blocks, struct reader *reader) {
     uint32_t count;
     TRY(stored_take_count(reader, EXAMPLES_MAX, &count));
+    examples->first = 0;
     for (uint32_t slot = 0; slot < count; slot++) {
         struct examples_entry entry = {.slot = slot};
         TRY(reader_u64(reader, &entry.major));

@@ -290,6 +290,26 @@ static void a_damaged_or_foreign_part_is_refused(void **state) {
     credimus_station_close(saved);
 }
 
+/* More examples than are kept move the window of their ranks. */
+static void a_model_loads_where_all_answers_were_taken_back(void **state) {
+    struct credimus_station *saved = opened_station(), *emptied = opened_station();
+    uint8_t example[16 + 8 * sizeof(float)] = {0};
+    static uint8_t bytes[4096];
+    (void)state;
+    for (int truth = 0; truth >= -1; truth--)
+        for (uint32_t at = 0; at < 2100; at++) {
+            example[6] = (uint8_t)(at >> 8);
+            example[7] = (uint8_t)at;
+            assert_int_equal(credimus_station_learn(emptied, example, sizeof example, truth, NULL), 0);
+            if (at < 3) assert_int_equal(credimus_station_learn(saved, example, sizeof example, 0, NULL), 0);
+        }
+    const size_t size = credimus_station_save(saved, CREDIMUS_STATION_MODEL, bytes, sizeof bytes);
+    assert_int_equal(credimus_station_load(emptied, bytes, size, NULL), 0);
+    assert_same_stations(saved, emptied);
+    credimus_station_close(emptied);
+    credimus_station_close(saved);
+}
+
 static size_t requests_left;
 
 static void *resize_while_allowed(void *memory, size_t size) {
@@ -324,6 +344,7 @@ int main(void) {
         cmocka_unit_test(the_order_of_answers_makes_no_difference),
         cmocka_unit_test(a_loaded_station_goes_on_as_the_saved_one),
         cmocka_unit_test(a_damaged_or_foreign_part_is_refused),
+        cmocka_unit_test(a_model_loads_where_all_answers_were_taken_back),
         cmocka_unit_test(any_request_for_memory_may_fail),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
