@@ -8,7 +8,7 @@ from numbers import Real
 from ._amounts import Duration, seconds
 from ._library import FAULT, Backtest, library
 
-TAKEN, FATES = 0, 8
+TAKEN, TOO_MANY, FATES = 0, 6, 8
 TRENDS, MODEL = 1, 2
 HOLD, QUIET = 3, 100
 UNKNOWN, OUTAGE, NUMBER = -2, -3, -10
@@ -73,9 +73,12 @@ class TrialResult(Structure):
 
 
 _libc = ctypes.CDLL(None)
+
+
 def heap() -> Heap:
     """That of the C library."""
     return Heap(ctypes.cast(_libc.realloc, c_void_p), ctypes.cast(_libc.free, c_void_p))
+
 
 library.credimus_station_open.argtypes = (POINTER(StationTerms), POINTER(c_void_p), FAULT)
 library.credimus_station_close.argtypes = library.credimus_dataset_close.argtypes = (c_void_p,)

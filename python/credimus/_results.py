@@ -86,6 +86,11 @@ class Following(Generic[Row]):
         self._demands = demands
         self._cursor, self._behind_since = "now", math.inf
 
+    @property
+    def position(self) -> str:
+        """After the last page that was fetched. So it tells what "now" was, even without a row."""
+        return self._after
+
     def rows(self, follow: bool, patience: float) -> Iterator[Row]:
         """Without `follow`, it ends at the signed count."""
         end = time.monotonic() + patience

@@ -2,20 +2,24 @@
 
 import math
 import time as clock
+import warnings
 from collections import Counter, OrderedDict
 from collections.abc import Iterable, Mapping
 from ctypes import byref, c_void_p, create_string_buffer, string_at
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 from weakref import finalize
 
 from ._amounts import Duration
+from ._answer_list import FollowingAnswers
 from ._arrays import call, is_missing
+from ._errors import Refused
 from ._labels import hypotheses_of, some, text_of
 from ._learning import (
     HOLD,
     MODEL,
     QUIET,
     TAKEN,
+    TOO_MANY,
     TRENDS,
     StationStep,
     StationTerms,
@@ -27,12 +31,11 @@ from ._learning import (
     why_left_out,
 )
 from ._library import library
+from ._member import Member, _topic
 from ._trust import Trust
 
-if TYPE_CHECKING:
-    from ._member import Member
-
 EXAMPLES_MAX = 200_000  # that await an answer or a correction; the oldest go first
+UNSENT_MAX = 200_000  # reports that wait for the member; likewise
 _PICKLE_VERSION = 1
 _AHEAD_US = 60_000_000  # as in the command
 
@@ -77,7 +80,7 @@ class Station:
         finalize(self, library.credimus_station_close, self._station)
 
     @classmethod
-    def for_topic(cls, member: "Member", topic: str, *, hold: int = HOLD) -> "Station":
+    def for_topic(cls, member: Member, topic: str, *, hold: int = HOLD) -> "Station":
         """A new one with that topic's hypotheses and period."""
         terms = member.topics().get(topic)
         if terms is None or terms.kind != "question" or not terms.period:
@@ -102,6 +105,8 @@ class Station:
                 self.left_out["its time lies ahead"] += 1
                 continue
             fate = library.credimus_station_read(self._station, name.encode(), sensor.encode(), time_us, number)
+            if fate == TOO_MANY and why_left_out(fate) not in self.left_out:
+                warnings.warn(f"{sensor!r} is left out, since {why_left_out(fate)}; see left_out", stacklevel=2)
             if fate != TAKEN and not math.isnan(number):
                 self.left_out[why_left_out(fate)] += 1
 
@@ -131,20 +136,39 @@ class Station:
             call(library.credimus_station_learn, self._station, example, len(example), place)
         return example is not None
 
-    def exchange(self, member: "Member", topic: str, trust: Trust, *, until: Time | None = None) -> list[StationReport]:
+    def exchange(self, member: Member, topic: str, trust: Trust, *, until: Time | None = None) -> list[StationReport]:
         """Learn the answers that the group has signed since the last call, and send the `reports`. Returns those.
 
-        After an error it is safe to call again: reports that were not sent are kept.
+        After an error it is safe to call again: the newest 200,000 reports that were not sent are kept. If the member
+        no longer has the next answers, it warns, and learns from those that come from now on.
         """
-        for answer in member.answers(topic, trust, after=self._position):
-            if answer.subject is not None:
-                self.learn(answer.subject, answer.answer if answer.answer in self.hypotheses else None)
-            self._position = answer.position
+        try:
+            self._learn_answers(member, topic, trust)
+        except Refused as refusal:
+            # A member may have pruned the answers, and a topic that was begun anew has other positions.
+            if self._position == "now" or refusal.error not in ("NOT_FOUND", "CONFLICT"):
+                raise
+            warnings.warn(f"{refusal}; the station learns from the answers that come from now on", stacklevel=2)
+            self._position = "now"
+            self._learn_answers(member, topic, trust)
         self._unsent += self.reports(until)
+        if (excess := len(self._unsent) - UNSENT_MAX) > 0:
+            first = self._unsent[0].subject
+            del self._unsent[:excess]
+            warnings.warn(f"gave up {excess} reports from {first} on, which could not be sent", stacklevel=2)
         if self._unsent:
             member.tell_questions(topic, *zip(*self._unsent, strict=True), keep_earlier=True)
         sent, self._unsent = self._unsent, []
         return sent
+
+    def _learn_answers(self, member: Member, topic: str, trust: Trust) -> None:
+        _topic(topic)
+        answers = FollowingAnswers(member._connection, topic, trust, self._position, {})
+        for answer in answers.rows(follow=False, patience=math.inf):
+            if answer.subject is not None:
+                self.learn(answer.subject, answer.answer if answer.answer in self.hypotheses else None)
+            self._position = answer.position
+        self._position = answers.position
 
     def _save(self, part: int) -> bytes:
         saved = create_string_buffer(library.credimus_station_save(self._station, part, None, 0))

@@ -6,9 +6,12 @@ import pickle
 import random
 import subprocess
 import tempfile
+import warnings
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
+from unittest import mock
 
 import pandas
 import polars
@@ -113,6 +116,43 @@ def stations_earn_verdicts(cluster: Cluster) -> None:
     stations[0].read({"heat": float("inf")}, asset="p0")
     stations[0].read({"heat": 1}, 4_000_000_000, asset="p0")
     assert sum(stations[0].left_out.values()) == len(stations[0].left_out) == 3, stations[0].left_out
+    it_outlasts_pruned_answers_and_a_member_that_takes_nothing(cluster, members, trust)
+
+
+def it_outlasts_pruned_answers_and_a_member_that_takes_nothing(
+    cluster: Cluster, members: list[credimus.Member], trust: credimus.Trust
+) -> None:
+    member, station, start_s = members[0], credimus.Station(["sound", "worn"], 60), FIRST_S + 6000
+    fetch = member._connection.fetch
+
+    def pruned(path: str, query: dict[str, object], *more: object, **named: object) -> bytes:
+        if query.get("after") == "0":
+            raise credimus.Refused({"error": "NOT_FOUND", "detail": "it is pruned", "status": 404})
+        return fetch(path, query, *more, **named)
+
+    with warnings.catch_warnings(record=True) as said, mock.patch.object(member._connection, "fetch", pruned):
+        warnings.simplefilter("always")
+        station.read({"heat": 1}, start_s, asset="late")
+        (report,) = station.exchange(member, "pumps", trust, until=start_s + 60)
+        assert len(said) == 1 and "from now on" in str(said[0].message), said
+        for other in members[1:]:
+            other.tell_questions("pumps", [report.subject], [report.loglik], ack="final")
+        cluster.settle()
+        assert not any(it.answer("pumps", {report.subject: "worn"}, ack="final").refused for it in members[:2])
+        cluster.settle()
+        (report,) = station.exchange(member, "pumps", trust, until=start_s + 120)
+        assert report.loglik["worn"] > report.loglik["sound"], report
+
+        with mock.patch("credimus._station.UNSENT_MAX", 2):
+            with mock.patch.object(member, "tell_questions", side_effect=credimus.Unreachable):
+                for minute in range(3, 8):
+                    with suppress(credimus.Unreachable):
+                        station.exchange(member, "pumps", trust, until=start_s + 60 * minute)
+            assert len(station.exchange(member, "pumps", trust, until=start_s + 60 * minute)) == 2
+        assert len(said) == 4 and "gave up 1 reports" in str(said[-1].message), said
+
+        station.read({f"s{n}": 1 for n in range(300)})
+        assert len(said) == 5 and "'s255' is left out" in str(said[-1].message), said
 
 
 with tempfile.TemporaryDirectory() as scratch:
