@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "readings/datalog.h"
+#include "readings/datalog_head.h"
 #include "require.h"
 
 #define FUZZ_DATALOG_DAY_US (UINT64_C(86400) * 1000000)
@@ -57,6 +58,9 @@ static void fuzz_datalog_read(const uint8_t *data, size_t size, bool is_of_truth
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+    struct datalog_head head;
+    if (datalog_head_find(slice_of(data, size), &head) == STATUS_OK)
+        require(head.begin < head.end && head.end <= size);
     fuzz_datalog_read(data, size, false, false);
     fuzz_datalog_read(data, size, false, true);
     fuzz_datalog_read(data, size, true, false);

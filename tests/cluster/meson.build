@@ -246,7 +246,7 @@ test('cluster backtest streams', python, args: [files('test_backtest.py'), 'stre
   depends: credimus)
 test('cluster readings public', python, args: [files('test_readings.py'), 'public'], env: cluster_environment, suite: 'cluster',
   depends: credimus)
-foreach part : ['office', 'liars', 'files', 'answers', 'pipes', 'live']
+foreach part : ['office', 'liars', 'files', 'answers', 'pipes', 'refusals', 'live']
   test('cluster station ' + part, python, args: [files('test_station.py'), part], env: memory_environment,
     suite: ['cluster'] + (part == 'files' ? ['main'] : []), depends: credimus)
 endforeach

@@ -1,6 +1,6 @@
 """`credimus station` and `answer` in real groups.
 
-usage: test_station.py office | liars | files | answers | pipes | live
+usage: test_station.py office | liars | files | answers | pipes | refusals | live
 
 office: seven members replay an office's readings, through kills, and get the verdicts of `backtest`. liars: the same
 with two loud liars. live: a real broker feeds four stations, and gets their verified verdicts back.
@@ -19,8 +19,11 @@ import subprocess
 import sys
 import threading
 import time
-from contextlib import ExitStack, closing
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager
 from datetime import datetime, timezone
+from http.client import HTTPConnection
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import skips
@@ -379,9 +382,26 @@ def feed(station: "subprocess.Popen[str]", *lines: str, pause_s: float = 0) -> N
         time.sleep(pause_s)
 
 
-def await_words(station: "subprocess.Popen[str]", words: str) -> None:
+def await_words(station: "subprocess.Popen[str]", words: str) -> str:
+    """All that it says up to them."""
     assert station.stdout is not None
-    assert any(words in line for line in station.stdout), words
+    said = ""
+    while words not in said:
+        assert (line := station.stdout.readline()), (words, said)
+        said += line
+    return said
+
+
+@contextmanager
+def watched(station: "subprocess.Popen[str]") -> Iterator[None]:
+    """Kills it at the end, or if that does not come."""
+    timer = threading.Timer(WATCHDOG_S, station.kill)
+    timer.start()
+    try:
+        yield
+    finally:
+        timer.cancel()
+        station.kill()
 
 
 def begin_piped(cluster: Cluster, state: str, *first: str, topic: str = "fast") -> "subprocess.Popen[str]":
@@ -395,6 +415,98 @@ def assets_that_come_one_by_one_are_not_taken_for_one(cluster: Cluster) -> None:
     station = begin_piped(cluster, "words.db", '{"pump": "p1", "heat": 1}', topic="slow")
     said = station.communicate('{"pump": "p2", "heat": 9}\n', timeout=WATCHDOG_S)[0]
     assert station.returncode == 1 and "--column asset=" in said, said
+
+
+def assets_that_come_late_are_not_taken_for_one(cluster: Cluster) -> None:
+    """Their names differ only in the end."""
+    one, other = (json.dumps({"pump": f"{'urn:plant:' * 7}{n}", "heat": n}) for n in (1, 2))
+    station = begin_piped(cluster, "late.db", one)
+    feed(station, *[one] * 3, pause_s=1)
+    said = station.communicate(f"{other}\n", timeout=WATCHDOG_S)[0]
+    assert station.returncode == 1 and "--column asset=" in said, said
+
+
+def words_of_named_assets_stop_nothing(cluster: Cluster) -> None:
+    station = begin_piped(cluster, "named.db", '{"asset": "p1", "heat": 1, "mode": "eco"}')
+    feed(station, '{"asset": "p1", "heat": 1, "mode": "boost"}', '{"heat": 3}')
+    finish([station])
+
+
+def broken_first_lines_cost_only_themselves(cluster: Cluster) -> None:
+    message, now = '{"heat": 1}', stamp(time.time())
+    beginnings = {
+        "line 1, before": ['{"heat": ', message],
+        "1 value, line 1": ['at": 1}', message],
+        "2 values, such as line 1": ["a\0b", "booting", "heat,site=a level=1"],
+        "line 1 (this is neither": ["plant/status is now online", "plant/lwt went away", "plant/heat 1"],
+        "line 2 (3 fields": ["time,heat", "1,2,3", f"{now},1"],
+        "line 1 (time": ['{"time": "soon", "heat": 1}', message],
+        "line 2 (": ["plant/heat 1", "plant/status is online", "plant/heat 1"],
+    }
+    for number, (words, lines) in enumerate(beginnings.items()):
+        station = begin(cluster, "station", "m0", *PIPED, "--state", f"first{number}.db", stdin=subprocess.PIPE)
+        with station, watched(station):
+            feed(station, *lines)
+            said = await_words(station, "can't be read")
+            said += "" if "the sensor is" in said else await_words(station, "the sensor is")
+            assert words in said and "heat" in said.partition("the sensor is")[2], (lines, said)
+            assert station.poll() is None
+
+
+def a_first_message_of_words_is_no_header(cluster: Cluster) -> None:
+    station = begin(cluster, "station", "m0", *PIPED, "--state", "header.db", stdin=subprocess.PIPE)
+    with station, watched(station):
+        feed(station, "plant/status is online", pause_s=2)
+        feed(station, "plant/heat 1")
+        await_words(station, "the sensor is plant/heat")
+
+
+def a_first_line_that_needs_an_option_is_refused(cluster: Cluster) -> None:
+    station = begin(cluster, "station", "m0", *PIPED, "--state", "option.db", stdin=subprocess.PIPE)
+    with station, watched(station):
+        feed(station, "time,heat", "02/03/2026 10:00,2")
+        await_words(station, "--dates dmy")
+        assert station.wait() == 1
+
+
+def a_slow_document_is_read_whole(cluster: Cluster) -> None:
+    line = "-", "--topic", "slow", "--state", "document.db", "--answer-every", 0
+    station = begin(cluster, "station", "m0", *line, stdin=subprocess.PIPE)
+    one, other = (json.dumps({"time": minute(at), "heat": at}) for at in (9000, 9060))
+    feed(station, f"[\n{one},\n{other}", pause_s=2)
+    feed(station, "]")
+    assert (said := finish([station])[0]).endswith("2 reported, 0 too late, and 0 answers learned\n"), said
+    assert "left out" not in said, said
+
+
+def a_past_without_end_is_refused(cluster: Cluster) -> None:
+    station = begin(cluster, "station", "m0", *PIPED, "--state", "endless.db", stdin=subprocess.PIPE)
+    cells = ",2" * 250
+    feed(station, "time" + "".join(f",s{n}" for n in range(250)), minute(0) + cells)
+    await_words(station, "older than a day")
+    said = station.communicate("".join(f"{minute(at)}{cells}\n" for at in range(1, 41000)), timeout=WATCHDOG_S)[0]
+    assert station.returncode == 1 and "more than 10,000,000 readings" in said, said
+
+
+def the_sensor_past_the_limit_is_named(cluster: Cluster) -> None:
+    station = begin_piped(cluster, "full.db", "plant/s0 1")
+    feed(station, *(f"plant/s{n} 1" for n in range(1, 257)))
+    said = finish([station])[0]
+    assert "1 value, plant/s256" in said and "256 other sensors" in said and "--state" in said, said
+
+
+def a_sensor_that_counts_is_named_or_kept(cluster: Cluster) -> None:
+    for options in (), ("--sensors", "starts"):
+        state = "--state", f"counts{len(options)}.db"
+        station = begin(cluster, "station", "m0", *PIPED, *state, *options, stdin=subprocess.PIPE)
+        feed(station, '{"starts": 0}')
+        await_words(station, "the sensor is")
+        feed(station, *(json.dumps({"starts": n}) for n in range(1, 8)))
+        said = finish([station])[0]
+        assert ("starts: it has risen by 1" in said and "--sensors" in said) == (not options), said
+    past = write(Path(cluster.directory), "counts.csv", ["time,starts", *(f"{minute(n)},{n}" for n in range(9))])
+    line = past, "--topic", "slow", "--state", "counts.db", "--answer-every", 0, "--sensors", "starts"
+    assert "the sensor is starts" in command(Path(cluster.directory), "station", "m0", *line)
 
 
 def a_number_in_another_spelling_costs_only_its_line(cluster: Cluster) -> None:
@@ -467,6 +579,15 @@ def pipes() -> None:
         propose(cluster, "slow", "sound,worn", "1h")
         for case in (
             assets_that_come_one_by_one_are_not_taken_for_one,
+            assets_that_come_late_are_not_taken_for_one,
+            words_of_named_assets_stop_nothing,
+            broken_first_lines_cost_only_themselves,
+            a_first_message_of_words_is_no_header,
+            a_first_line_that_needs_an_option_is_refused,
+            a_slow_document_is_read_whole,
+            a_past_without_end_is_refused,
+            the_sensor_past_the_limit_is_named,
+            a_sensor_that_counts_is_named_or_kept,
             a_number_in_another_spelling_costs_only_its_line,
             a_file_that_is_moved_away_after_a_kill_leaves_nothing_behind,
             a_past_of_its_own_is_not_held_into_the_present,
@@ -478,12 +599,67 @@ def pipes() -> None:
             case(cluster)
 
 
+# Refusals.
+
+
+def refusals() -> None:
+    """Each station's relay spoils one route: for a few requests, as a restart does, or for ever."""
+    with Cluster(4) as cluster, ExitStack() as stack:
+        member, folder = cluster.members[0], Path(cluster.directory)
+        refusal = json.dumps({"status": 409, "error": "OLDER_RULES", "detail": "not today"}).encode()
+
+        def begin_behind_relay(topic: str, route: str, status: int, body: bytes, times: int) -> "subprocess.Popen[str]":
+            spoiled = iter(range(times))
+
+            class Relay(BaseHTTPRequestHandler):
+                def relay(self) -> None:
+                    sent = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                    with closing(HTTPConnection(member.config["api"])) as connection:
+                        headers = {name: value for name, value in self.headers.items() if name != "Host"}
+                        connection.request(self.command, self.path, sent or None, headers)
+                        reply = connection.getresponse()
+                        code, text = reply.status, reply.read()
+                    if route in self.path and next(spoiled, None) is not None:
+                        code, text = status, body
+                    self.send_response_only(code)
+                    self.end_headers()
+                    self.wfile.write(text)
+
+                do_GET = do_POST = relay
+
+            relay = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), Relay))
+            threading.Thread(target=relay.serve_forever, daemon=True).start()
+            stack.callback(relay.shutdown)
+            propose(cluster, topic, "sound,worn", "1m", "--window", "1h")
+            line = "--topic", topic, "--genesis", "genesis.json", "--state", f"{topic}.db", "--answer-every"
+            url, batch = f"http://127.0.0.1:{relay.server_port}", 5 if times > 9 else 0
+            station = begin(cluster, "station", url, "heat.csv", "--token", "m0/token", *line, batch)
+            stack.enter_context(watched(station))
+            return station
+
+        write(folder, "heat.csv", pump_rows(0, 20))
+        lasting = {
+            "not today": begin_behind_relay("refused", "/answers/table", 409, refusal, 10**6),
+            "answers from": begin_behind_relay("forged", "/answers/table", 200, b"x", 10**6),
+            "today": begin_behind_relay("unlisted", "status=open", 409, refusal, 10**6),
+        }
+        passing = [
+            begin_behind_relay("cut", "/evidence", 200, b"{", 3),
+            begin_behind_relay("early", "/evidence", 409, refusal, 3),
+        ]
+        for said in finish(passing):
+            assert said.count("trying again") == 1 and "20 reported" in said, said
+        for words, station in lasting.items():
+            said = station.communicate()[0]
+            assert station.returncode == 1 and said.count("trying again") == 1 and said.count(words) == 2, said
+
+
 def main() -> None:
     if sys.argv[1] in ("office", "liars"):
         with Cluster(7) as cluster:
             replay_office(cluster, 2 * (sys.argv[1] == "liars"))
     else:
-        {"files": files, "answers": answers, "pipes": pipes, "live": live}[sys.argv[1]]()
+        {"files": files, "answers": answers, "pipes": pipes, "refusals": refusals, "live": live}[sys.argv[1]]()
 
 
 main()

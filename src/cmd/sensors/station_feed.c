@@ -14,11 +14,14 @@
 #include "cmd/sensors/datalog_options.h"
 #include "import/pipe.h"
 #include "learning/stored.h"
+#include "readings/datalog_head.h"
 #include "text/scan.h"
 
 enum { STATION_FRAME_BYTES = 65536, STATION_RECORD_BYTES_MAX = 1024, STATION_TICK_MS = 100, STATION_IDLE_MS = 2000 };
 /* A pipe is live once it has brought a reading from the last day. One that ends before that was a file of the past. */
 #define STATION_RECENT_US (UINT64_C(86400) * 1000000)
+/* Until then its readings are kept, at 16 bytes each. */
+enum { STATION_KEPT_MAX = 10000000 };
 /* Lines without a time that have waited longer than this, as while the machine slept, are from nobody knows when. */
 #define STATION_STALE_US UINT64_C(5000000)
 
@@ -27,7 +30,7 @@ struct station_feed {
     struct datalog_options options;
     struct datalog_terms terms;
     const char *hypotheses[CREDIMUS_TRACK_HYPOTHESES_MAX];
-    bool is_new;
+    bool is_new, has_named_past;
     uint64_t begun_us; /* of the command, which may then have waited for its member */
     struct writer frame;
     uint8_t room[STATION_FRAME_BYTES];
@@ -172,13 +175,19 @@ static bool station_feed_is_recent(const struct datalog *log) {
     return log->newest_us + STATION_RECENT_US > command_wall_us();
 }
 
-/* A live station goes on after a bad line. A file of the past is refused. */
+static bool station_feed_is_past(const struct datalog *log) {
+    return log->take == NULL && log->newest_us > 0 && !station_feed_is_recent(log);
+}
+
+static const char station_feed_unreadable[] = "its line can't be read";
+
+/* A live station goes on after a bad line. A file of the past is refused, and so is a pipe that needs an option for its first reading. */
 static enum status station_feed_pass_line(struct datalog *log, const char *name, enum status status,
                                           const struct blame *blame) {
     if (status == STATUS_OK) return status;
-    if (log->take == NULL && log->newest_us > 0 && !station_feed_is_recent(log))
+    if (station_feed_is_past(log) || (log->newest_us == 0 && strstr(blame->text, " --") != NULL))
         return input_refuse(log->importer, name, status, blame, "; nothing was sent");
-    left_outs_add(&log->left_out, "its line can't be read", 1, "line %" PRIu64 " (%s%s%s)", blame->line, blame->path,
+    left_outs_add(&log->left_out, station_feed_unreadable, 1, "line %" PRIu64 " (%s%s%s)", blame->line, blame->path,
                   blame->path[0] != '\0' ? ": " : "", blame->text);
     return STATUS_OK;
 }
@@ -189,7 +198,7 @@ static enum status station_feed_take_line(struct station_feed *feed, const char 
     return station_feed_pass_line(&feed->options.log, name, status, &blame);
 }
 
-/* Takes the complete lines. One that is too long is dropped to its end. */
+/* Takes the complete lines. One that is too long is dropped to its end. Words are judged before the next tick, which could report them. */
 static enum status station_feed_take_lines(struct station_feed *feed, struct input *input, bool *is_cut) {
     size_t used = 0;
     for (char *end; used < input->bytes && (end = memchr(input->text + used, '\n', input->bytes - used)) != NULL;
@@ -204,8 +213,8 @@ static enum status station_feed_take_lines(struct station_feed *feed, struct inp
         used = input->bytes;
         *is_cut = true;
     }
-    if (used > 0) memmove(input->text, input->text + used, input->bytes -= used);
-    return STATUS_OK;
+    pipe_drop(input, used);
+    return datalog_judge_words(&feed->options.log, input->name);
 }
 
 /* Notes whether lines may have lain in the pipe for long, if it was last read at that time. */
@@ -214,12 +223,28 @@ static void station_feed_judge_age(struct datalog *log, uint64_t read_us) {
     log->is_stale = has_waited && (log->is_stale || command_wall_us() > read_us + STATION_STALE_US);
 }
 
+static enum status station_feed_judge_past(struct station_feed *feed, const char *name) {
+    const struct datalog *log = &feed->options.log;
+    if (!station_feed_is_past(log)) return STATUS_OK;
+    if (log->kept > STATION_KEPT_MAX)
+        return importer_fail(
+            log->importer, STATUS_TOO_MANY,
+            "%s has brought more than 10,000,000 readings, all older than a day. Give a past of that size as a file; if they are new, set the device's clock; nothing was sent",
+            name);
+    if (!feed->has_named_past)
+        importer_note(
+            log->importer,
+            "the readings so far are older than a day, so they are kept until a recent one comes, or the pipe ends");
+    feed->has_named_past = true;
+    return STATUS_OK;
+}
+
 static enum status station_feed_follow(struct station_feed *feed, struct input *rest) {
     struct datalog *log = &feed->options.log;
-    /* A new station's first two periods are judged as a file is. After that it goes on, whatever comes. */
-    const uint64_t judged_until_us = feed->is_new ? log->now_us + 2 * period_length_us(feed->terms.period) : 0;
     bool is_cut = false, is_over = false;
+    TRY(station_feed_take_lines(feed, rest, &is_cut));
     for (uint64_t ticked_us = 0; !is_over;) {
+        TRY(station_feed_judge_past(feed, rest->name));
         if (log->take == NULL && station_feed_is_recent(log)) TRY(station_feed_start(feed, rest->name, true));
         if (log->take != NULL && log->now_us - ticked_us >= STATION_TICK_MS * UINT64_C(1000)) {
             station_feed_put(feed, FEED_TICK, ticked_us = log->now_us);
@@ -233,53 +258,70 @@ static enum status station_feed_follow(struct station_feed *feed, struct input *
         if (!is_over) TRY(status);
         log->now_us = command_wall_us();
         TRY(station_feed_take_lines(feed, rest, &is_cut));
-        if (log->now_us < judged_until_us) TRY(datalog_judge_words(log, rest->name));
     }
     return log->take == NULL ? station_feed_start(feed, rest->name, false) : STATUS_OK;
 }
 
-/* Reads the complete lines that came first, which show the format, up to a bad one. The others are the rest. */
-static enum status station_feed_begin(struct datalog *log, struct input *input, struct input *ret_rest) {
-    const char *last = memrchr(input->text, '\n', input->bytes);
+/* Reads the head, up to a bad line, and leaves the rest in the input. */
+static enum status station_feed_begin(struct datalog *log, struct input *input, struct datalog_head head) {
+    struct input first = {INPUT_STANDARD, malloc(head.end + 1), .bytes = 0};
+    struct slice rest = slice_of(input->text, head.end);
     struct blame blame = {0};
-    *ret_rest = (struct input){INPUT_STANDARD, malloc(input->bytes + 1), .bytes = input->bytes};
-    CHECK(ret_rest->text != NULL);
-    struct slice rest = slice_of(memcpy(ret_rest->text, input->text, input->bytes), input->bytes);
-    size_t taken = input->bytes = last != NULL ? (size_t)(last + 1 - input->text) : 0;
-    const enum status status = datalog_begin_pipe(log, input, &blame);
-    if (status != STATUS_OK && (log->newest_us == 0 || blame.line == 0))
+    CHECK(first.text != NULL);
+    /* The lines before it stay as empty ones, so that all keep their numbers. */
+    for (; head.end - rest.bytes < head.begin; (void)scan_line(&rest)) first.text[first.bytes++] = '\n';
+    memcpy(first.text + first.bytes, rest.data, rest.bytes);
+    first.bytes += rest.bytes;
+    left_outs_add(&log->left_out, station_feed_unreadable, head.broken, "line %" PRIu64 ", before the first message",
+                  head.first_broken);
+    const enum status status = datalog_begin_pipe(log, &first, &blame);
+    if (status != STATUS_OK && (!datalog_knows_form(log) || blame.line == 0))
         return input_refuse(log->importer, input->name, status, &blame, "");
     TRY(station_feed_pass_line(log, input->name, status, &blame));
+    rest = slice_of(input->text, status != STATUS_OK ? head.end : 0);
     for (uint64_t line = 0; status != STATUS_OK && line < blame.line; line++) (void)scan_line(&rest);
-    if (status != STATUS_OK) taken = num_min_size(taken, ret_rest->bytes - rest.bytes);
-    memmove(ret_rest->text, ret_rest->text + taken, ret_rest->bytes -= taken);
+    pipe_drop(input, head.end - rest.bytes);
     return STATUS_OK;
 }
 
-static enum status station_feed_pipe(struct station_feed *feed) {
-    struct datalog *log = &feed->options.log;
-    struct input input, rest;
-    bool is_open;
-    station_feed_judge_age(log, feed->begun_us);
+static void station_feed_await_bytes(struct station_feed *feed) {
     while (poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, STATION_IDLE_MS) == 0) {
         station_feed_put(feed, FEED_IDLE, command_wall_us());
         station_feed_flush(feed);
     }
-    enum status status = pipe_load(log->importer, &input, &is_open);
-    log->now_us = command_wall_us();
-    if (status != STATUS_OK) input_free(&input);
-    TRY(status);
-    if (!is_open) {
-        TRY(datalog_read_readings(log, &input, false));
-        return station_feed_start(feed, input.name, log->has_undated);
+}
+
+/* STATUS_NOT_FOUND if the pipe has ended before, or has no head. */
+static enum status station_feed_await_head(struct station_feed *feed, struct input *ret_input,
+                                           struct datalog_head *ret_head) {
+    struct datalog *log = &feed->options.log;
+    station_feed_judge_age(log, feed->begun_us);
+    station_feed_await_bytes(feed);
+    TRY(pipe_begin(log->importer, ret_input));
+    for (;;) {
+        const enum status status = datalog_head_find(pipe_lines(ret_input), ret_head);
+        if (status != STATUS_TRUNCATED) return status;
+        if (ret_input->bytes > PIPE_LINE_BYTES_MAX) return STATUS_NOT_FOUND;
+        station_feed_judge_age(log, command_wall_us());
+        station_feed_await_bytes(feed);
+        TRY(pipe_read(log->importer, ret_input, 0));
     }
-    status = station_feed_begin(log, &input, &rest);
-    if (status == STATUS_OK && log->newest_us > 0 && !station_feed_is_recent(log))
-        importer_note(
-            log->importer,
-            "the readings so far are older than a day, so they are kept until a recent one comes, or the pipe ends");
-    if (status == STATUS_OK) status = station_feed_follow(feed, &rest);
-    input_free(&rest);
+}
+
+static enum status station_feed_pipe(struct station_feed *feed) {
+    struct datalog *log = &feed->options.log;
+    struct datalog_head head;
+    struct input input;
+    enum status status = station_feed_await_head(feed, &input, &head);
+    const bool is_whole = status == STATUS_NOT_FOUND;
+    if (is_whole) status = input_load_rest(log->importer, &input);
+    log->now_us = command_wall_us();
+    if (status == STATUS_OK)
+        status = is_whole ? datalog_read_readings(log, &input, false) : station_feed_begin(log, &input, head);
+    if (status == STATUS_OK)
+        status =
+            is_whole ? station_feed_start(feed, input.name, log->has_undated) : station_feed_follow(feed, &input);
+    input_free(&input);
     return status;
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "codec/utf8.h"
+#include "home/machine_clock.h"
 #include "import/jury/layout_notes.h"
 #include "reader/evidence/logs.h"
 #include "reader/sniff.h"
@@ -24,16 +25,9 @@ enum {
     /* After so long without a look at the pipe, nobody knows when its lines came. */
     PIPE_STALE_US = 5000000,
     PIPE_READ_BYTES = 65536,
-    PIPE_HEAD_LINES_MAX = 100,
     /* While the member is away: about a day of one reading a second. */
     PIPE_WAITING_BYTES_MAX = 16 << 20,
 };
-
-static uint64_t pipe_clock_us(clockid_t clock) {
-    struct timespec now;
-    MUST(clock_gettime(clock, &now));
-    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-}
 
 enum status pipe_read(struct importer *importer, struct input *input, int timeout_ms) {
     if (poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, timeout_ms) <= 0) return STATUS_OK;
@@ -46,8 +40,7 @@ enum status pipe_read(struct importer *importer, struct input *input, int timeou
     return bytes == 0 ? STATUS_NOT_FOUND : STATUS_OK;
 }
 
-/* The lines that are complete. */
-static struct slice pipe_lines(const struct input *input) {
+struct slice pipe_lines(const struct input *input) {
     const char *last = input->bytes > 0 ? memrchr(input->text, '\n', input->bytes) : NULL;
     return slice_of(input->text, last != NULL ? (size_t)(last + 1 - input->text) : 0);
 }
@@ -59,7 +52,7 @@ static enum status pipe_accept_row(void *context, const struct named_row *record
     return STATUS_OK;
 }
 
-static bool pipe_stands_alone(struct slice line) {
+bool pipe_stands_alone(struct slice line) {
     struct blame unused;
     if (scan_begins(line, "{["))
         return records_read(line, slice_of(NULL, 0), pipe_accept_row, NULL, &unused) == STATUS_OK;
@@ -74,22 +67,27 @@ static bool pipe_is_by_lines(struct slice text) {
                                        pipe_stands_alone(scan_before(scan_trim(text), "\n")));
 }
 
-static void pipe_drop(struct input *input, size_t bytes) {
+void pipe_drop(struct input *input, size_t bytes) {
     if (bytes > 0) memmove(input->text, input->text + bytes, input->bytes -= bytes);
 }
 
-enum status pipe_load(struct importer *importer, struct input *ret_input, bool *ret_is_open) {
+enum status pipe_begin(struct importer *importer, struct input *ret_input) {
     struct stat about;
     uint64_t first_us = 0;
     enum status status = fstat(STDIN_FILENO, &about) == 0 && !S_ISREG(about.st_mode) ? STATUS_OK : STATUS_NOT_FOUND;
     *ret_input = (struct input){.name = INPUT_STANDARD};
     while (status == STATUS_OK && ret_input->bytes <= TOKENS_BYTES_MAX &&
-           (first_us == 0 || pipe_clock_us(CLOCK_MONOTONIC) - first_us < PIPE_PATIENCE_MS * UINT64_C(1000))) {
+           (first_us == 0 || machine_clock_us(CLOCK_MONOTONIC) - first_us < PIPE_PATIENCE_MS * UINT64_C(1000))) {
         status = pipe_read(importer, ret_input, PIPE_PAUSE_MS);
-        if (first_us == 0 && scan_trim(pipe_lines(ret_input)).bytes > 0) first_us = pipe_clock_us(CLOCK_MONOTONIC);
+        if (first_us == 0 && scan_trim(pipe_lines(ret_input)).bytes > 0) first_us = machine_clock_us(CLOCK_MONOTONIC);
     }
     pipe_drop(ret_input, ret_input->bytes - utf8_unmarked(slice_of(ret_input->text, ret_input->bytes)).bytes);
-    *ret_is_open = status == STATUS_OK && first_us > 0 && pipe_is_by_lines(pipe_lines(ret_input));
+    return status == STATUS_OK && first_us == 0 ? STATUS_NOT_FOUND : status;
+}
+
+enum status pipe_load(struct importer *importer, struct input *ret_input, bool *ret_is_open) {
+    const enum status status = pipe_begin(importer, ret_input);
+    *ret_is_open = status == STATUS_OK && pipe_is_by_lines(pipe_lines(ret_input));
     if (status != STATUS_OK && status != STATUS_NOT_FOUND) return status;
     return *ret_is_open ? STATUS_OK : input_load_rest(importer, ret_input);
 }
@@ -122,7 +120,7 @@ static enum status pipe_convert(struct pipe_follower *follower, struct slice lin
     CHECK(text != NULL);
     if (follower->head_bytes > 0) memcpy(text, follower->head, follower->head_bytes);
     memcpy(text + follower->head_bytes, lines.data, lines.bytes);
-    reading->now_us = pipe_clock_us(CLOCK_REALTIME);
+    reading->now_us = machine_clock_us(CLOCK_REALTIME);
     enum status status = reading->lacks_header && scan_begins(lines, "{[")
                              ? upload_from_json(text, bytes, reading, ret_upload, ret_blame)
                              : upload_from_csv(text, bytes, reading, ret_upload, ret_blame);
@@ -282,12 +280,12 @@ static void pipe_send(struct pipe_follower *follower) {
 static enum status pipe_all(struct pipe_follower *follower) {
     struct input *input = follower->input;
     for (bool is_over = false;;) {
-        uint64_t looked_us = pipe_clock_us(CLOCK_MONOTONIC);
+        uint64_t looked_us = machine_clock_us(CLOCK_MONOTONIC);
         TRY(pipe_take_lines(follower));
         pipe_send(follower);
         if (is_over || importer_is_interrupted(follower->importer)) return STATUS_OK;
         bool is_waiting = poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, 0) > 0;
-        bool is_stale = !follower->reading->is_fresh || pipe_clock_us(CLOCK_MONOTONIC) - looked_us > PIPE_STALE_US;
+        bool is_stale = !follower->reading->is_fresh || machine_clock_us(CLOCK_MONOTONIC) - looked_us > PIPE_STALE_US;
         follower->reading->is_fresh = !is_waiting || !is_stale;
         enum status status = pipe_read(follower->importer, input, PIPE_PAUSE_MS);
         is_over = status == STATUS_NOT_FOUND;

@@ -199,6 +199,8 @@ enum status datalog_begin_pipe(struct datalog *log, struct input *input, struct 
     return status;
 }
 
+bool datalog_knows_form(const struct datalog *log) { return log->file->rows.has_form; }
+
 enum status datalog_read_readings(struct datalog *log, struct input *input, bool wants_truths) {
     struct blame blame = {0};
     const enum status status = datalog_read(

@@ -29,9 +29,11 @@ struct datalog_sensor {
     bool is_chosen;       /* by --sensors, if that is given */
     bool is_column;       /* of a table or a message, and not named by a column of sensors */
     bool is_time;         /* it repeats the row's */
-    bool is_counter;      /* so far, each row's value is one more than the last one's */
-    bool varies, has_other_words;
+    bool is_counter; /* so far, each row's value is one more than the last one's, and --sensors does not name it */
+    bool varies;
+    bool has_other_words; /* in rows that name no asset */
     uint64_t numbers, words;
+    uint64_t word_hash; /* of the first word in such a row, or 0 */
     double last;
     char word[NAMES_ONE_BYTES + 1]; /* the first */
 };
@@ -60,6 +62,7 @@ struct datalog {
     struct datalog_sensor *sensors; /* of all files */
     uint32_t sensors_count, files_count;
     uint64_t newest_us; /* of the readings */
+    uint64_t kept;      /* readings in the dataset */
     bool has_undated;   /* a row has got `now_us` */
     bool has_truths;    /* a file has had them, even if none was filled in */
     struct left_outs left_out;
@@ -73,8 +76,9 @@ enum status datalog_read_truths(struct datalog *log, struct input *input, bool m
 /* The same for a path. The first also judges the sensors. */
 enum status datalog_load_readings(struct datalog *log, const char *path, bool wants_truths) MUST_USE;
 enum status datalog_load_truths(struct datalog *log, const char *path) MUST_USE;
-/* What a pipe has brought at first. After a failure, the lines after the blamed one can be given singly. */
+/* The lines of a pipe that show its form. After a failure, those after the blamed one can be given singly, if the form is known. */
 enum status datalog_begin_pipe(struct datalog *log, struct input *input, struct blame *ret_blame) MUST_USE;
+bool datalog_knows_form(const struct datalog *log);
 /* One more line of the last file. On failure nothing more of that line is taken. */
 enum status datalog_read_line(struct datalog *log, char *line, size_t bytes, struct blame *ret_blame) MUST_USE;
 

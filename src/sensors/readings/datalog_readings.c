@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/utf8.h"
+#include "learning/inputs.h"
 #include "readings/datalog_file.h"
 #include "text/array.h"
 #include "text/plain.h"
@@ -61,7 +62,7 @@ static enum status datalog_add_sensor(struct datalog_file *file, const struct da
         datalog_guide_chooses(log->guide, name, is_column ? heading : (struct column){name, 0}),
         is_column,
         .is_time = datalog_looks_like_time(row, row->record->values[column]),
-        .is_counter = is_column};
+        .is_counter = is_column && log->guide->chosen_count == 0};
     (void)datalog_names_enter(&file->sensors, name);
     return STATUS_OK;
 }
@@ -95,10 +96,14 @@ static enum status datalog_find_sensor(struct datalog_file *file, const struct d
 
 /* Values. */
 
-static void datalog_note_word(struct datalog_sensor *sensor, struct slice word) {
-    word.bytes = num_min_size(word.bytes, NAMES_ONE_BYTES);
-    if (sensor->words++ == 0) memcpy(sensor->word, word.data, word.bytes);
-    sensor->has_other_words |= !slice_equal(word, slice_of_text(sensor->word));
+/* Long names may differ only in their ends, which are not kept. */
+static void datalog_note_word(struct datalog_sensor *sensor, const struct datalog_row *row, struct slice word) {
+    uint64_t hash = 1;
+    if (sensor->words++ == 0) memcpy(sensor->word, word.data, num_min_size(word.bytes, NAMES_ONE_BYTES));
+    if (row->asset.bytes > 0) return;
+    for (size_t i = 0; i < word.bytes; i++) hash = dice_mix(hash + word.data[i]);
+    if (sensor->word_hash == 0) sensor->word_hash = hash;
+    sensor->has_other_words |= hash != sensor->word_hash;
 }
 
 static void datalog_note_number(struct datalog_sensor *sensor, double number) {
@@ -110,8 +115,7 @@ static void datalog_note_number(struct datalog_sensor *sensor, double number) {
 }
 
 static bool datalog_may_name_assets(const struct datalog_file *file, const struct datalog_sensor *sensor) {
-    return sensor->is_column && sensor->numbers == 0 && sensor->has_other_words && file->log->assets.count <= 1 &&
-           !file->roles.has[DATALOG_ASSET];
+    return sensor->is_column && sensor->numbers == 0 && sensor->has_other_words && file->log->assets.count <= 1;
 }
 
 static bool datalog_counts_rows(const struct datalog_sensor *sensor) {
@@ -129,7 +133,12 @@ static enum status datalog_hand_over(struct datalog_file *file, const struct dat
                                                0};
     log->newest_us = num_max_u64(log->newest_us, row->time_us);
     if (log->take != NULL) {
-        if (!datalog_counts_rows(&log->sensors[sensor]))
+        if (datalog_counts_rows(&log->sensors[sensor]))
+            left_outs_add(
+                &log->left_out,
+                "it has risen by 1 in each row, as a row's number does; --sensors keeps it if you name it with the others, and --column ignore=NAME leaves it out",
+                1, "%s", log->sensors[sensor].name);
+        else
             log->take(log->context, &(struct datalog_reading){sensor, row->asset, row->time_us, reading.value});
         return STATUS_OK;
     }
@@ -138,6 +147,7 @@ static enum status datalog_hand_over(struct datalog_file *file, const struct dat
     CHECK(column != NULL);
     const bool has_memory = column_add(column, truths_period(truths), reading, &truths->terms.heap);
     CHECK(has_memory);
+    log->kept++;
     return STATUS_OK;
 }
 
@@ -152,12 +162,9 @@ static enum status datalog_take_reading(struct datalog_file *file, const struct 
     if (!sensor->is_chosen || sensor->is_time) return STATUS_OK;
     TRY(datalog_take_value(file, row->record, column, &kind, &number, ret_blame));
     if (kind == DATALOG_MARKER) datalog_leave_out(file, row->record, datalog_no_value, written);
-    if (kind == DATALOG_WORD) datalog_note_word(sensor, written);
+    if (kind == DATALOG_WORD) datalog_note_word(sensor, row, written);
     if (kind == DATALOG_WORD && (sensor->numbers > 0 || !sensor->is_column))
         datalog_leave_out(file, row->record, datalog_no_number, written);
-    if (kind == DATALOG_WORD && file->log->take != NULL && datalog_may_name_assets(file, sensor))
-        datalog_leave_out(file, row->record,
-                          "it is a word that changes; if it names an asset, add --column asset=NAME", written);
     if (kind != DATALOG_NUMBER) return STATUS_OK;
     if (sensor->numbers == 0 && sensor->is_column)
         left_outs_add(&file->log->left_out, datalog_no_number, sensor->words, "\"%s\" in %.700s", sensor->word,

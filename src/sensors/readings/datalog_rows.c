@@ -79,9 +79,10 @@ static enum status datalog_rows_take_table(struct datalog_rows *rows, struct bla
 static enum status datalog_rows_read_table(struct datalog_rows *rows, char *text, size_t bytes,
                                            struct blame *ret_blame) {
     rows->form = DATALOG_TABLE;
+    rows->has_form = false;
     TRY(datalog_rows_open_table(rows, text, bytes, ret_blame));
     logger_take_columns(slice_of(text, bytes), &rows->sheet, &rows->record);
-    rows->sheet.is_ragged = true;
+    rows->has_form = rows->sheet.is_ragged = true;
     rows->has_decimal_comma = sheet_has_decimal_comma(&rows->sheet);
     return datalog_rows_take_table(rows, ret_blame);
 }
@@ -99,13 +100,21 @@ static enum status datalog_rows_read_json(struct datalog_rows *rows, struct slic
                                       : records_read(text, slice_of(NULL, 0), rows->visit, rows->context, ret_blame);
 }
 
-/* A subscriber's first message may be a word, as in "plant/door open". */
-static bool datalog_rows_begin_with_topic(struct slice text) {
-    struct slice line = scan_line(&text);
-    const struct slice topic = scan_word(&line);
-    return line.bytes > 0 && scan_has(topic, "/") && !scan_begins(topic, SCAN_DIGITS "#\"") &&
-           scan_before(topic, ",;\t|").bytes == topic.bytes && scan_before(line, " ,;\t|").bytes == line.bytes &&
-           scan_has(scan_before(text, " \n"), "/") == (text.bytes > 0);
+/* Takes the line's first word. */
+static bool datalog_rows_take_topic(struct slice *line) {
+    const struct slice topic = scan_word(line);
+    return scan_has(topic, "/") && !scan_begins(topic, SCAN_DIGITS "#\"") &&
+           scan_before(topic, ",;\t|").bytes == topic.bytes;
+}
+
+/* The message may be a word, as in "plant/door open". With several it could be a title, so only the next line tells. */
+bool datalog_rows_begin_with_topic(struct slice text) {
+    struct slice first = {0};
+    while (first.bytes == 0 && text.bytes > 0) first = scan_line(&text);
+    struct slice second = scan_line(&text);
+    if (!datalog_rows_take_topic(&first) || first.bytes == 0 || scan_before(first, ",;\t|").bytes < first.bytes)
+        return false;
+    return second.bytes > 0 ? datalog_rows_take_topic(&second) : !scan_has(first, " ");
 }
 
 enum status datalog_rows_read(struct datalog_rows *rows, char *text, size_t bytes, struct blame *ret_blame) {
@@ -118,6 +127,7 @@ enum status datalog_rows_read(struct datalog_rows *rows, char *text, size_t byte
     rows->form = format != SNIFFED_TABLE              ? DATALOG_JSON
                  : datalog_rows_begin_with_topic(all) ? DATALOG_LINES
                                                       : DATALOG_TABLE;
+    rows->has_form = true;
     if (rows->form == DATALOG_JSON) return datalog_rows_read_json(rows, all, ret_blame);
     const struct logs_reader reader = datalog_rows_reader(rows, ret_blame);
     rows->form = DATALOG_LINES;
@@ -127,6 +137,7 @@ enum status datalog_rows_read(struct datalog_rows *rows, char *text, size_t byte
 
 enum status datalog_rows_read_line(struct datalog_rows *rows, char *line, size_t bytes, struct blame *ret_blame) {
     enum status status;
+    rows->is_followed = true;
     rows->line++;
     if (scan_trim(scan_before(slice_of(line, bytes), "\r\n")).bytes == 0) return STATUS_OK;
     if (rows->form == DATALOG_TABLE) {

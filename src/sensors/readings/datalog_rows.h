@@ -16,6 +16,8 @@ struct datalog_rows {
     uint64_t now_us; /* for SenML's relative times */
 
     enum datalog_form form;
+    bool has_form;    /* that is known, and so is a table's header */
+    bool is_followed; /* it has been given a further line */
     bool has_decimal_comma;
     uint64_t line; /* the last that was read */
     /* Private. */
@@ -24,6 +26,8 @@ struct datalog_rows {
     struct named_row record;
 };
 
+/* Whether the text begins as `mosquitto_sub -v` prints it, whatever the first message says. */
+bool datalog_rows_begin_with_topic(struct slice text);
 /* The text is modified, and must outlive the rows. */
 enum status datalog_rows_read(struct datalog_rows *rows, char *text, size_t bytes, struct blame *ret_blame) MUST_USE;
 /* One more line in the same form, with its end. It is modified. A refused line does no harm to the next. */

@@ -15,7 +15,7 @@ void datalog_leave_out(const struct datalog_file *file, const struct named_row *
                        struct slice shown) {
     left_outs_add(&file->log->left_out, why, 1, "\"%.*s\" in %.700s:%" PRIu64,
                   (int)num_min_size(shown.bytes, NAMES_ONE_BYTES), (const char *)shown.data, file->input.name,
-                  file->rows.form == DATALOG_TABLE || file->log->take == NULL ? record->line : file->rows.line);
+                  file->rows.is_followed ? file->rows.line : record->line);
 }
 
 /* Numbers. */

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "codec/rfc3339.h"
+#include "home/machine_clock.h"
 #include "learning/replay.h"
 #include "learning/station.h"
 
@@ -14,8 +15,9 @@
 #define DUTY_GRACE_MAX_US (2 * DUTY_SECOND_US)
 /* A device's clock may be so far ahead. Its readings then wait for their period. */
 #define DUTY_AHEAD_MAX_US (60 * DUTY_SECOND_US)
-/* A live station asks for answers so often. It gives up reports that the group has refused for so long. */
-#define DUTY_LOOK_US    (5 * DUTY_SECOND_US)
+/* A live station asks for answers so often. */
+#define DUTY_LOOK_US (5 * DUTY_SECOND_US)
+/* A refusal that is repeated for so long is a lasting one. */
 #define DUTY_REFUSED_US (30 * DUTY_SECOND_US)
 /* Between two batches: how long it waits for one answer before it looks at the group, and before it says what it waits for. */
 enum { DUTY_PAUSE_MS = 500, DUTY_PAUSES_UNTOLD = 20 };
@@ -24,17 +26,26 @@ enum { DUTY_REST_FACTOR = 16 };
 /* It lingers until it has seen no new question for so many pauses. */
 enum { DUTY_PAUSES_LINGERING = 4 };
 
-static uint64_t duty_clock_us(void) {
-    struct timespec now;
-    MUST(clock_gettime(CLOCK_REALTIME, &now));
-    return (uint64_t)now.tv_sec * DUTY_SECOND_US + (uint64_t)now.tv_nsec / 1000;
-}
-
 /* STATUS_UNAVAILABLE if it is interrupted. */
 static enum status duty_pause(const struct station_duty *duty) {
     if (!duty->link.ports.is_interrupted())
         (void)nanosleep(&(struct timespec){.tv_nsec = DUTY_PAUSE_MS * 1000000L}, NULL);
     return duty->link.ports.is_interrupted() ? STATUS_UNAVAILABLE : STATUS_OK;
+}
+
+static bool duty_is_refusal(enum status status) { return status == STATUS_NOT_ALLOWED || status == STATUS_BAD_PROOF; }
+
+/* Takes the status of one try at a task. A member that is killed, or has just restarted, refuses for a moment or gives answers that don't
+ * verify. So a refusal is named, and counts as STATUS_UNAVAILABLE until it has lasted. Anything else in between ends it. */
+static enum status duty_bear(const struct station_duty *duty, uint64_t *refused_us, enum status status) {
+    const uint64_t now_us = machine_clock_us(CLOCK_MONOTONIC);
+    if (!duty_is_refusal(status)) {
+        *refused_us = 0;
+    } else if (*refused_us == 0) {
+        uplink_note(&duty->link, "%s; trying again", duty->link.error);
+        *refused_us = now_us;
+    }
+    return *refused_us > 0 && now_us - *refused_us < DUTY_REFUSED_US ? STATUS_UNAVAILABLE : status;
 }
 
 static enum status duty_blame(struct station_duty *duty, enum status status) {
@@ -145,10 +156,14 @@ static enum status duty_learn(struct station_duty *duty, uint64_t before_us, uin
     return status;
 }
 
+static enum status duty_send(struct station_duty *duty) {
+    return duty_bear(duty, &duty->sending_refused_us, uplink_send(&duty->link, duty->file));
+}
+
 static enum status duty_send_all(struct station_duty *duty) {
     enum status status;
     TRY(duty_commit(duty));
-    while ((status = uplink_send(&duty->link, duty->file)) == STATUS_UNAVAILABLE) TRY(duty_pause(duty));
+    while ((status = duty_send(duty)) == STATUS_UNAVAILABLE) TRY(duty_pause(duty));
     duty->has_uncommitted = true;
     return status;
 }
@@ -158,13 +173,14 @@ static enum status duty_send_all(struct station_duty *duty) {
 /* After a pause without an answer. The batch is through once none of its questions is open, and the checkers have passed over those that
  * are due. Meanwhile the station keeps nobody waiting for periods of which its file has nothing. */
 static enum status duty_look_around(struct station_duty *duty, uint64_t until_us, bool *ret_is_through) {
-    const uint64_t begun_us = duty_clock_us();
+    const uint64_t begun_us = machine_clock_us(CLOCK_MONOTONIC);
     uint64_t open;
     bool expects = true;
     if (begun_us < duty->rested_us) return STATUS_OK;
     TRY(uplink_pass_open(&duty->link, until_us, &open));
-    duty->rested_us = duty_clock_us() + DUTY_REST_FACTOR * (duty_clock_us() - begun_us);
+    const uint64_t rest_us = DUTY_REST_FACTOR * (machine_clock_us(CLOCK_MONOTONIC) - begun_us);
     if (open == 0) TRY(uplink_expects_answer(&duty->link, duty->batch_us, &expects));
+    duty->rested_us = machine_clock_us(CLOCK_MONOTONIC) + rest_us;
     *ret_is_through = !expects;
     return STATUS_OK;
 }
@@ -179,11 +195,13 @@ static enum status duty_await_answers(struct station_duty *duty, uint64_t until_
         struct uplink_progress progress;
         enum status status = duty_learn(duty, until_us, awaits ? DUTY_PAUSE_MS : 0, &progress);
         TRY(duty_blame(duty, state_file_awaits(duty->file, duty->batch_us, &awaits)));
-        if (status == STATUS_OK && (!awaits || progress.is_behind || (is_through && progress.answers == 0)))
-            return STATUS_OK;
-        if (status == STATUS_OK && progress.answers == 0) status = duty_look_around(duty, until_us, &is_through);
-        if (status != STATUS_OK)
-            TRY(status == STATUS_UNAVAILABLE || status == STATUS_NOT_ALLOWED ? duty_pause(duty) : status);
+        const bool is_done =
+            status == STATUS_OK && (!awaits || progress.is_behind || (is_through && progress.answers == 0));
+        if (status == STATUS_OK && !is_done && progress.answers == 0)
+            status = duty_look_around(duty, until_us, &is_through);
+        status = duty_bear(duty, &duty->learning_refused_us, status);
+        if (is_done) return STATUS_OK;
+        TRY(status == STATUS_UNAVAILABLE ? duty_pause(duty) : status);
         if (progress.answers == 0 && ++pauses == DUTY_PAUSES_UNTOLD)
             uplink_note(
                 &duty->link,
@@ -230,15 +248,10 @@ static uint64_t duty_grace_us(const struct station_duty *duty) {
 }
 
 /* Reports that the group keeps refusing would hold back all later ones. */
-static enum status duty_try_sending(struct station_duty *duty, uint64_t now_us) {
-    const enum status status = uplink_send(&duty->link, duty->file);
-    if (status == STATUS_NOT_ALLOWED && duty->refused_us == 0) {
-        uplink_note(&duty->link, "%s; trying again", duty->link.error);
-        duty->refused_us = now_us;
-    }
-    if (status == STATUS_OK) duty->refused_us = 0;
-    if (status != STATUS_NOT_ALLOWED) return status == STATUS_UNAVAILABLE ? STATUS_OK : status;
-    return now_us - duty->refused_us < DUTY_REFUSED_US ? STATUS_OK : uplink_drop(&duty->link, duty->file);
+static enum status duty_try_sending(struct station_duty *duty) {
+    const enum status status = duty_send(duty);
+    if (status == STATUS_NOT_ALLOWED) return uplink_drop(&duty->link, duty->file);
+    return status == STATUS_UNAVAILABLE || duty_is_refusal(status) ? STATUS_OK : status;
 }
 
 /* After a clock that was ahead, all readings would be late until its time has really come. But if the group has sealed a later period, it
@@ -253,26 +266,27 @@ static enum status duty_follow_clock(struct station_duty *duty, uint64_t now_us)
                 "warning: this machine's clock was set back from %s; the station goes on from the present",
                 rfc3339_put(reported_us, RFC3339_SECONDS, time));
     station_turn_back(duty->station, start_us);
-    duty->newest_us = duty->refused_us = 0;
+    duty->newest_us = duty->sending_refused_us = 0;
     return duty_blame(duty, state_file_turn_back(duty->file, start_us));
 }
 
 /* A tick that has waited in the channel behind a slow call only ends periods, so that the station catches up. */
 enum status duty_tick(struct station_duty *duty, uint64_t now_us) {
     const uint64_t until_us = now_us - duty_grace_us(duty), before = duty->reports;
-    const bool is_stale = duty_clock_us() > now_us + DUTY_SECOND_US;
+    const bool is_stale = machine_clock_us(CLOCK_REALTIME) > now_us + DUTY_SECOND_US;
     const bool ends_period =
         duty_start_of(duty, until_us) > duty_start_of(duty, duty->looked_us - duty_grace_us(duty));
     if (!is_stale && (ends_period || now_us - duty->looked_us >= DUTY_LOOK_US)) {
         struct uplink_progress progress;
-        const enum status status = duty_learn(duty, UINT64_MAX, 0, &progress);
-        if (status != STATUS_UNAVAILABLE && status != STATUS_NOT_ALLOWED) TRY(status);
+        const enum status status =
+            duty_bear(duty, &duty->learning_refused_us, duty_learn(duty, UINT64_MAX, 0, &progress));
+        if (status != STATUS_UNAVAILABLE && !duty_is_refusal(status)) TRY(status);
         TRY(duty_follow_clock(duty, now_us));
         duty->looked_us = now_us;
     }
     TRY(duty_report_until(duty, until_us));
     if (duty->reports > before || duty->looked_us == now_us) TRY(duty_commit(duty));
-    if (!is_stale) TRY(duty_try_sending(duty, now_us));
+    if (!is_stale) TRY(duty_try_sending(duty));
     left_outs_tell(&duty->left_out, 10, duty->link.ports.note, duty->link.ports.context);
     return STATUS_OK;
 }
@@ -283,6 +297,12 @@ static const char *duty_why_early(const struct station_duty *duty, uint64_t time
     if (time_us > now_us + DUTY_AHEAD_MAX_US)
         return "its time lies ahead; if the device keeps local time, add --timezone ZONE";
     return !duty->is_live && time_us >= duty_start_of(duty, now_us) ? "its period has not ended yet" : NULL;
+}
+
+static bool duty_lacks_place(struct station_duty *duty, const char *sensor) {
+    uint32_t place;
+    return duty->station->sensors_count == CREDIMUS_STATION_SENSORS_MAX &&
+           station_find_sensor(duty->station, slice_of_text(sensor), &place) == CREDIMUS_READING_TOO_MANY;
 }
 
 enum status duty_read(struct station_duty *duty, const char *asset, const char *sensor, uint64_t time_us,
@@ -304,6 +324,9 @@ enum status duty_read(struct station_duty *duty, const char *asset, const char *
     if (why == NULL && fate == CREDIMUS_READING_LATE)
         why = duty->is_live ? "its period is over; if the device keeps local time, add --timezone ZONE"
                             : "its period was reported or learned before, or lies before --since";
+    if (fate == CREDIMUS_READING_TOO_MANY && duty_lacks_place(duty, sensor))
+        why =
+            "the station has 256 other sensors, and forgets none; choose some with --sensors, or add --column asset=NAME if their names hold an asset's, and begin anew with another --state";
     if (fate != CREDIMUS_READING_TAKEN)
         left_outs_add(&duty->left_out, why != NULL ? why : credimus_reading_text(fate), 1, "%s%s%s at %s", sensor,
                       asset[0] != '\0' ? " of " : "", asset, rfc3339_put(time_us, RFC3339_SECONDS, time));
@@ -313,9 +336,10 @@ enum status duty_read(struct station_duty *duty, const char *asset, const char *
 /* A pipe's last period is waited for, unless that would take long. */
 enum status duty_finish(struct station_duty *duty) {
     const uint64_t end_us = duty_start_of(duty, duty->newest_us) + period_length_us(duty->link.period);
-    while (duty->is_live && duty_clock_us() < end_us && end_us - duty_clock_us() < DUTY_AHEAD_MAX_US)
+    while (duty->is_live && machine_clock_us(CLOCK_REALTIME) < end_us &&
+           end_us - machine_clock_us(CLOCK_REALTIME) < DUTY_AHEAD_MAX_US)
         TRY(duty_pause(duty));
-    const uint64_t until_us = num_min_u64(end_us, duty_start_of(duty, duty_clock_us()));
+    const uint64_t until_us = num_min_u64(end_us, duty_start_of(duty, machine_clock_us(CLOCK_REALTIME)));
     if (duty->is_live && until_us < end_us)
         uplink_note(&duty->link, "the last period has not ended, so its readings are not reported");
     if (duty->newest_us > 0)
@@ -323,6 +347,6 @@ enum status duty_finish(struct station_duty *duty) {
     TRY(duty_send_all(duty));
     TRY(duty_commit(duty));
     return !duty->is_live && duty->answer_every > 0 && duty->reports > 0
-               ? duty_linger(duty, duty_start_of(duty, duty_clock_us()))
+               ? duty_linger(duty, duty_start_of(duty, machine_clock_us(CLOCK_REALTIME)))
                : STATUS_OK;
 }

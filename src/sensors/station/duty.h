@@ -21,12 +21,13 @@ struct station_duty {
     /* Private. */
     struct credimus_station *station;
     struct state_file *file;
-    uint64_t first_us;   /* no earlier period is reported: the station was not running then */
-    uint64_t newest_us;  /* of the readings that it has taken */
-    uint64_t batch_us;   /* the first period of the batch that is being reported; 0 before the first */
-    uint64_t looked_us;  /* when it last asked for answers */
-    uint64_t rested_us;  /* when it may look at the open questions again */
-    uint64_t refused_us; /* since when the group refuses its reports; 0 if it doesn't */
+    uint64_t first_us;  /* no earlier period is reported: the station was not running then */
+    uint64_t newest_us; /* of the readings that it has taken */
+    uint64_t batch_us;  /* the first period of the batch that is being reported; 0 before the first */
+    uint64_t looked_us; /* when it last asked for answers */
+    uint64_t rested_us; /* when it may look at the open questions again */
+    /* Since when, by the monotonic clock, each of these tasks has been refused; 0 if it is not. */
+    uint64_t sending_refused_us, learning_refused_us;
     bool has_uncommitted;
 };
 

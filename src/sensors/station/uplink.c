@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "client/connection.h"
 #include "text/scan.h"
 
 enum { UPLINK_ANSWERS_MAX = 2000, UPLINK_PATH_BYTES = 512, UPLINK_PAGE = 1000 };
@@ -41,9 +42,7 @@ void uplink_free(struct uplink *link) {
 /* Of a call on the client. No waiting cures a wrong token or an ended topic. */
 static enum status uplink_judge(struct uplink *link, int code) {
     const char *name, *why = credimus_client_error(link->client, &name, NULL);
-    /* A member that is killed or has just restarted can give an answer that is cut short, or does not verify yet. */
-    const bool is_away = code == CREDIMUS_E_TIMEOUT || code == CREDIMUS_E_UNREACHABLE ||
-                         (code == CREDIMUS_E_UNTRUSTED && link->terms != NULL);
+    const bool is_away = code == CREDIMUS_E_TIMEOUT || code == CREDIMUS_E_UNREACHABLE;
     if (is_away && !link->is_away) uplink_note(link, "%s; the station goes on, and its reports wait", why);
     if (code == 0 && link->is_away) uplink_note(link, "the member answers again");
     link->is_away = is_away;
@@ -51,7 +50,11 @@ static enum status uplink_judge(struct uplink *link, int code) {
     const bool may_pass =
         code == CREDIMUS_E_REFUSED &&
         !scan_is(slice_of_text(name), "UNAUTHORIZED NOT_ALLOWED UNKNOWN_TOPIC NOT_FOUND WRONG_HYPOTHESES");
-    const enum status status = uplink_fail(link, may_pass ? STATUS_NOT_ALLOWED : STATUS_CONFLICT, "%s", why);
+    const enum status status = uplink_fail(link,
+                                           code == CREDIMUS_E_UNTRUSTED ? STATUS_BAD_PROOF
+                                           : may_pass                   ? STATUS_NOT_ALLOWED
+                                                                        : STATUS_CONFLICT,
+                                           "%s", why);
     (void)snprintf(link->error_name, sizeof link->error_name, "%s", name);
     return status;
 }
@@ -67,12 +70,7 @@ __attribute__((format(printf, 3, 4))) static enum status uplink_get(struct uplin
     *ret_json = json_loads(text, 0, NULL);
     credimus_client_free(text);
     return *ret_json != NULL ? STATUS_OK
-                             : uplink_fail(link, STATUS_BAD_FORMAT, "the member's answer to %s is no JSON", path);
-}
-
-static const char *uplink_text(const json_t *object, const char *name) {
-    const char *text = json_string_value(json_object_get(object, name));
-    return text != NULL ? text : "";
+                             : uplink_fail(link, STATUS_BAD_PROOF, "the member's answer to %s is no JSON", path);
 }
 
 /* Terms. */
@@ -103,7 +101,7 @@ enum status uplink_read_terms(struct uplink *link) {
     link->period =
         (struct period){uplink_seconds(link->terms, "period"), uplink_seconds(link->terms, "period_offset")};
     link->answer_within_us = uplink_seconds(link->terms, "answer_within") * UINT64_C(1000000);
-    if (strcmp(uplink_text(link->terms, "kind"), "question") != 0 || link->period.length_s == 0)
+    if (strcmp(reply_text(link->terms, "kind", ""), "question") != 0 || link->period.length_s == 0)
         return uplink_fail(
             link, STATUS_CONFLICT,
             "a station needs a topic of the kind question with a period, and %s is none; see --period of `credimus topic propose`",
@@ -229,7 +227,7 @@ enum status uplink_learn(struct uplink *link, struct state_file *file, uint64_t 
 
 static bool uplink_start_of(const json_t *row, uint64_t *ret_start_us) {
     struct slice asset;
-    return period_subject_split(slice_of_text(uplink_text(row, "subject")), &asset, ret_start_us) == STATUS_OK;
+    return period_subject_split(slice_of_text(reply_text(row, "subject", "")), &asset, ret_start_us) == STATUS_OK;
 }
 
 /* Visits the rows of a list's pages while that returns STATUS_OK. `path` has a query. */
@@ -242,7 +240,7 @@ static enum status uplink_each_page(struct uplink *link, const char *path, const
         json_t *page;
         TRY(uplink_get(link, &page, "%s&limit=%d%s%s", path, UPLINK_PAGE, cursor[0] != '\0' ? "&cursor=" : "",
                        cursor));
-        (void)snprintf(cursor, sizeof cursor, "%s", uplink_text(page, "next"));
+        (void)snprintf(cursor, sizeof cursor, "%s", reply_text(page, "next", ""));
         status = visit(link, json_object_get(page, list), context);
         json_decref(page);
     } while (status == STATUS_OK && cursor[0] != '\0');
@@ -262,9 +260,9 @@ static enum status uplink_pass_page(struct uplink *link, const json_t *rows, voi
     for (size_t i = 0; i < json_array_size(rows) && count < UPLINK_PAGE; i++) {
         const json_t *row = json_array_get(rows, i);
         uint64_t start_us;
-        if (strcmp(uplink_text(row, "topic"), link->topic) == 0 && uplink_start_of(row, &start_us) &&
+        if (strcmp(reply_text(row, "topic", ""), link->topic) == 0 && uplink_start_of(row, &start_us) &&
             start_us < search->time_us)
-            subjects[count++] = uplink_text(row, "subject");
+            subjects[count++] = reply_text(row, "subject", "");
     }
     search->found += count;
     if (count == 0) return STATUS_OK;

@@ -37,7 +37,8 @@ struct uplink {
     char error_name[CREDIMUS_ERROR_NAME_SIZE], error[UPLINK_SENTENCE_BYTES];
 };
 
-/* STATUS_UNAVAILABLE from any of these means "try again", and sets no error. */
+/* STATUS_UNAVAILABLE from any of these means "try again", and sets no error. Two errors may pass as well: STATUS_NOT_ALLOWED, if
+ * the group refuses, and STATUS_BAD_PROOF, if the member's answer is cut short or does not verify. */
 
 /* Fills the error, and returns `status`. */
 enum status uplink_fail(struct uplink *link, enum status status, const char *format, ...)
