@@ -175,13 +175,24 @@ static uint8_t *waiting_append_page(struct waiting *waiting, uint32_t topic, siz
 
 /* Reads. */
 
-bool waiting_find(const struct waiting *waiting, const struct question_id *id, struct waiting_question *ret_one) {
-    for (uint32_t link = *id_chains_head(&waiting->chains, id); link > 0; link = waiting->chains.older[link - 1]) {
-        if (!question_id_equal(waiting_id(waiting, link), id)) continue;
-        waiting_unpack(waiting, link, ret_one);
-        return true;
+/* Answers come in the order of sealing, so most are about the entry after the latest update. No two entries have one id. */
+static uint32_t waiting_link_of(const struct waiting *waiting, const struct question_id *id) {
+    if (waiting->updated > 0) {
+        const struct waiting_page *page = waiting_page_at(waiting, waiting_page_of(waiting->updated));
+        const uint32_t next = waiting_index_of(waiting->updated) + 1;
+        if (next >= page->first && next < page->count &&
+            question_id_equal(waiting_id(waiting, waiting->updated + 1), id))
+            return waiting->updated + 1;
     }
-    return false;
+    uint32_t link = *id_chains_head(&waiting->chains, id);
+    while (link > 0 && !question_id_equal(waiting_id(waiting, link), id)) link = waiting->chains.older[link - 1];
+    return link;
+}
+
+bool waiting_find(const struct waiting *waiting, const struct question_id *id, struct waiting_question *ret_one) {
+    const uint32_t link = waiting_link_of(waiting, id);
+    if (link > 0) waiting_unpack(waiting, link, ret_one);
+    return link > 0;
 }
 
 static bool waiting_may_pass(enum waiting_filter filter, uint32_t undrawn, uint32_t unlisted) {
@@ -314,6 +325,7 @@ void waiting_update(struct waiting *waiting, const struct waiting_question *one)
     waiting_count(waiting, one->link, false);
     waiting_pack_state(waiting, one->link, one);
     waiting_count(waiting, one->link, true);
+    waiting->updated = one->link;
 }
 
 void waiting_pop(struct waiting *waiting, uint32_t topic) {

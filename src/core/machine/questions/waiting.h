@@ -38,6 +38,8 @@ struct waiting {
     struct id_chains chains;
     uint32_t pages_count, pages_touched, pages_max, free;
     uint32_t count;
+    uint32_t
+        updated; /* the link of the latest update, or 0; it only shortens searches, and is no part of the state */
     struct waiting_line queues[TOPICS_MAX];
 };
 
