@@ -6,6 +6,7 @@ usage: test_track_votes.py TOPIC_DRIVER
 
 import subprocess
 import sys
+import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -181,6 +182,20 @@ def check_warnings(cluster: Cluster) -> None:
     assert "the topic" not in warnings("m3")
 
 
+def check_long_file(cluster: Cluster) -> None:
+    """It takes two requests, and the rows that were sealed first come last in it."""
+    m0 = cluster.members[0]
+    propose(cluster, "long", "--kind", "question", "--hypotheses", ",".join(NAMES), "--checker", "m0")
+    for start in range(0, 10100, 2020):
+        seal(cluster, "long", subjects("l", 10100)[start : start + 2020])
+    sealed = [one["subject"] for one in due(m0, "long")]
+    with tempfile.NamedTemporaryFile("w", suffix=".csv") as file:
+        print("subject,truth", *(f"{one},{truth_of(one)}" for one in reversed(sealed)), sep="\n", file=file, flush=True)
+        cluster.run("answer", m0.directory, "--from", file.name, "--topic", "long", "--ack", "final")
+    assert [row["subject"] for row in listed(m0, "long", "limit=200")["answers"]] == sealed[:200]
+    assert record(m0, "long")["answers"] == len(sealed) == 10100
+
+
 with Cluster(4) as group:
     check_refused_terms(group.members[0])
     check_votes(group)
@@ -188,3 +203,4 @@ with Cluster(4) as group:
     check_present(group)
     check_periods(group)
     check_warnings(group)
+    check_long_file(group)

@@ -160,27 +160,18 @@ static void answer_print_totals(FILE *out, const json_t *outcome, bool is_dry_ru
     (void)fputs(is_dry_run ? "; nothing was sent\n" : "\n", out);
 }
 
-/* Even if each of the rows that are left contradicts a call. */
-static bool answer_is_no_slip(const json_t *outcome, size_t rows_left) {
-    const long long calls = reply_whole(outcome, "calls") + (long long)rows_left,
-                    contradicted = reply_whole(outcome, "contradicted") + (long long)rows_left;
-    return calls < ANSWER_CALLS_MIN || 4 * contradicted < 3 * calls;
-}
-
 /* A correction can't give back the credit that a swapped column has cost. Until they are sent, those verdicts wait, which is safe. */
 static enum status answer_hold_back_slip(struct answering *answering) {
     if (answering->count < ANSWER_CALLS_MIN) return STATUS_OK;
-    answering->is_dry_run = true;
-    answering->is_enough = answer_is_no_slip;
-    const enum status status = answering_send(answering);
-    answering->is_dry_run = false;
-    answering->is_enough = NULL;
-    if (status != STATUS_OK || answer_is_no_slip(answering->outcome, 0)) return status;
+    TRY(answering_try(answering));
+    const long long calls = reply_whole(answering->outcome, "calls"),
+                    contradicted = reply_whole(answering->outcome, "contradicted");
+    if (calls < ANSWER_CALLS_MIN || 4 * contradicted < 3 * calls) return STATUS_OK;
     return importer_fail(
         answering->importer, STATUS_CONFLICT,
         "these answers contradict %lld of %lld calls, so none was sent. "
         "See whether the column of answers has slipped or is swapped. If it is right, the sensors have failed: send it with --contradict",
-        reply_whole(answering->outcome, "contradicted"), reply_whole(answering->outcome, "calls"));
+        contradicted, calls);
 }
 
 static int answer_report(const struct engine_run *run, const struct answering *answering, const char *file) {
@@ -218,8 +209,9 @@ static enum status answer_count_unsealed(struct answering *answering) {
 static enum status answer_deliver(const struct invocation *invocation, const json_t *topic, struct answer_log *log,
                                   struct answering *answering) {
     const bool is_dry_run = option_given(invocation, OPTION_DRY_RUN);
-    const bool holds_back =
-        !option_given(invocation, OPTION_CONTRADICT) && !is_dry_run && json_object_get(topic, "roles") != NULL;
+    const bool may_try = json_object_get(topic, "roles") != NULL;
+    const bool holds_back = !option_given(invocation, OPTION_CONTRADICT) && !is_dry_run && may_try;
+    answering->is_sorted = !may_try;
     if (option_given(invocation, OPTION_WAIT)) {
         confined_catch_interrupts();
         return answer_wait(log, answering, holds_back ? answer_hold_back_slip : NULL);

@@ -41,7 +41,8 @@ static void waiter_note_refused(struct waiter *waiter) {
 static enum status waiter_take_turn(struct waiter *waiter, enum status (*check)(struct answering *first)) {
     struct answering *all = waiter->all, *turn = &waiter->turn;
     answering_free(turn);
-    *turn = (struct answering){all->importer, all->topic, all->ack, .is_correction = all->is_correction};
+    *turn = (struct answering){all->importer, all->topic, all->ack, .is_correction = all->is_correction,
+                               .is_sorted = true};
     TRY(answering_each_due(all->importer, all->topic, waiter_take_due, waiter));
     if (turn->count == 0) return STATUS_OK;
     if (waiter->log->is_by_time) TRY(answer_log_check_assets(waiter->log));

@@ -17,7 +17,7 @@ struct answering_row {
     size_t at; /* in the texts: the subject, and then the truth */
     uint32_t subject_bytes, truth_bytes;
     bool is_unknown;
-    uint32_t rank; /* among the due questions, and then among the others */
+    uint64_t rank; /* its question's number, as a dry run has told it; the others follow those that wait */
 };
 
 /* A word that can't be a hypothesis is sent empty, so that the member refuses only its row. */
@@ -60,8 +60,6 @@ void answering_copy(struct answering *answering, const struct answering *from, s
     answering_add(answering, from->rows[row].line, answering_subject_at(from, row), answering_truth_at(from, row));
 }
 
-/* The order. */
-
 enum status answering_each_due(struct importer *importer, const char *topic,
                                void (*visit)(void *context, json_t *due), void *context) {
     char path[ANSWERING_PATH_BYTES], cursor[64] = "";
@@ -79,18 +77,7 @@ enum status answering_each_due(struct importer *importer, const char *topic,
     return STATUS_OK;
 }
 
-/* Subjects are numbered as they are first met. */
-static uint32_t answering_rank(struct dictionary *ranks, struct slice subject) {
-    struct dictionary_entry *entry;
-    dictionary_enter(ranks, &subject, 1, &entry);
-    if (entry->value == 0) entry->value = (uint32_t)ranks->count;
-    return entry->value;
-}
-
-static void answering_rank_due(void *ranks, json_t *due) {
-    const struct slice subject = slice_of_text(reply_text(due, "subject", ""));
-    if (subject.bytes <= SUBJECT_BYTES_MAX) (void)answering_rank(ranks, subject);
-}
+/* The order. */
 
 static int answering_compare(const void *a, const void *b) {
     const struct answering_row *first = a, *second = b;
@@ -98,21 +85,27 @@ static int answering_compare(const void *a, const void *b) {
     return first->at < second->at ? -1 : 1;
 }
 
-static enum status answering_sort(struct answering *answering) {
-    struct dictionary ranks = {0};
-    const enum status status = answering_each_due(answering->importer, answering->topic, answering_rank_due, &ranks);
-    for (size_t i = 0; i < answering->count; i++)
-        answering->rows[i].rank = answering_rank(&ranks, answering_subject(answering, &answering->rows[i]));
-    dictionary_free(&ranks);
+/* Subjects without a number are ranked as they are first met. */
+static void answering_sort(struct answering *answering) {
+    struct dictionary others = {0};
+    for (struct answering_row *row = answering->rows; row < answering->rows + answering->count; row++) {
+        const struct slice subject = answering_subject(answering, row);
+        struct dictionary_entry *entry;
+        if (row->rank > 0) continue;
+        dictionary_enter(&others, &subject, 1, &entry);
+        if (entry->value == 0) entry->value = (uint32_t)others.count;
+        row->rank = (uint64_t)INT64_MAX + entry->value;
+    }
+    dictionary_free(&others);
     qsort(answering->rows, answering->count, sizeof *answering->rows, answering_compare);
-    return status;
+    answering->is_sorted = true;
 }
 
 /* The rows of one question stay together, so that the member sees if they differ. */
 static size_t answering_end_of_piece(const struct answering *answering, size_t from) {
     if (answering->count - from <= ANSWERING_ROWS) return answering->count;
     size_t to = from + ANSWERING_ROWS;
-    while (to > from && answering->rows[to].rank == answering->rows[to - 1].rank) to--;
+    while (answering->is_sorted && to > from && answering->rows[to].rank == answering->rows[to - 1].rank) to--;
     return to > from ? to : from + ANSWERING_ROWS;
 }
 
@@ -166,6 +159,9 @@ static void answering_count(struct answering *answering, size_t from, size_t to,
         if (index < to - from && answering->rows[from + index].line > 0)
             (void)json_object_set_new(row, "line", json_integer((json_int_t)answering->rows[from + index].line));
     }
+    const json_t *numbers = json_object_get(reply, "numbers");
+    for (size_t i = 0; i < json_array_size(numbers) && from + i < to && !answering->is_sorted; i++)
+        answering->rows[from + i].rank = (uint64_t)json_integer_value(json_array_get(numbers, i));
     answering_add_outcome(answering, reply);
     if (!answering->is_dry_run && !evidence_ack_reached(reply_text(reply, "ack", "local"), answering->ack))
         MUST(json_object_set_new(answering->outcome, "reached", json_false()));
@@ -194,16 +190,31 @@ static enum status answering_send_piece(struct answering *answering, size_t from
     return status;
 }
 
-enum status answering_send(struct answering *answering) {
+static enum status answering_send_all(struct answering *answering) {
     json_decref(answering->outcome);
     answering->outcome = NULL;
     answering_add_outcome(answering, NULL);
-    if (answering->count > ANSWERING_ROWS && !answering->is_sorted) TRY(answering_sort(answering));
-    answering->is_sorted = true;
     for (size_t from = 0, to; from < answering->count; from = to) {
         to = answering_end_of_piece(answering, from);
         TRY(answering_send_piece(answering, from, to));
-        if (answering->is_enough != NULL && answering->is_enough(answering->outcome, answering->count - to)) break;
     }
     return STATUS_OK;
+}
+
+static bool answering_needs_sorting(const struct answering *answering) {
+    return answering->count > ANSWERING_ROWS && !answering->is_sorted;
+}
+
+enum status answering_try(struct answering *answering) {
+    const bool is_dry_run = answering->is_dry_run;
+    answering->is_dry_run = true;
+    const enum status status = answering_send_all(answering);
+    answering->is_dry_run = is_dry_run;
+    if (status == STATUS_OK && answering_needs_sorting(answering)) answering_sort(answering);
+    return status;
+}
+
+enum status answering_send(struct answering *answering) {
+    if (answering_needs_sorting(answering)) TRY(answering_try(answering));
+    return answering_send_all(answering);
 }

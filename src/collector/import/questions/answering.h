@@ -1,7 +1,7 @@
 /* Sends a checker's answers to its member, and adds up what has become of them (credimus-answer(1)).
  *
- * A member takes the answers of one request in the order of sealing. More than fit a request are first sorted by the member's list of due
- * questions, so what the group learns does not depend on a file's order. */
+ * A member takes the answers of one request in the order of sealing. More than fit a request are first sorted by the numbers that a
+ * dry run gives, so what the group learns does not depend on a file's order. */
 #ifndef IMPORT_ANSWERING_H
 #define IMPORT_ANSWERING_H
 
@@ -13,14 +13,12 @@ struct answering {
     const char *topic, *ack;
     bool is_correction;
     bool is_dry_run; /* the member only says what would become of them */
-    /* May be NULL. It ends a sending early, by the outcome so far and the rows that are left. */
-    bool (*is_enough)(const json_t *outcome, size_t rows_left);
+    bool is_sorted;  /* the rows are to be sent in the order that they have */
     /* Is set. The totals have the names of the API's, and each refused row has a "line" in place of its "index". */
     json_t *outcome;
     /* Private. */
     struct answering_row *rows;
     size_t count, capacity;
-    bool is_sorted;
     struct text texts;
 };
 
@@ -28,6 +26,8 @@ struct answering {
 void answering_add(struct answering *answering, uint64_t line, struct slice subject, struct slice truth);
 /* It can be called again, as after a dry run. Refused rows are no failure. After a failure, `outcome` has what was sent before. */
 enum status answering_send(struct answering *answering) MUST_USE;
+/* A dry run, whose outcome is that of a sending. */
+enum status answering_try(struct answering *answering) MUST_USE;
 /* Adds another sending's totals and refused rows to the outcome. NULL only makes sure that there is one. */
 void answering_add_outcome(struct answering *answering, const json_t *outcome);
 /* Takes the rows whose questions have not begun or been sealed out of the outcome's refused ones, and counts them. */

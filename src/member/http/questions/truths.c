@@ -316,6 +316,14 @@ static int truths_compare_indexes(const void *a, const void *b) {
     return ((const struct truth_row *)a)->index < ((const struct truth_row *)b)->index ? -1 : 1;
 }
 
+/* A client that has more rows than fit a request sorts them by these. */
+static void truths_put_numbers(struct text *text, const struct truths *truths) {
+    text_put_text(text, ", \"dry_run\": true, \"numbers\": [");
+    for (uint32_t i = 0; i < truths->form.count; i++)
+        text_format(text, "%s%" PRIu64, i > 0 ? "," : "", truths->rows[i].question.number);
+    text_put_text(text, "]");
+}
+
 void truths_put(struct text *text, const struct request *request) {
     struct truths *truths = request->submission.truths;
     uint32_t accepted = 0, repeated = 0, not_due = 0, calls = 0, contradicted = 0, refused = 0;
@@ -335,5 +343,5 @@ void truths_put(struct text *text, const struct request *request) {
     text_format(text, "], \"accepted\": %" PRIu32 ", \"repeated\": %" PRIu32 ", \"not_due\": %" PRIu32, accepted,
                 repeated, not_due);
     text_format(text, ", \"calls\": %" PRIu32 ", \"contradicted\": %" PRIu32, calls, contradicted);
-    if (truths->form.is_dry_run) text_put_text(text, ", \"dry_run\": true");
+    if (truths->form.is_dry_run) truths_put_numbers(text, truths);
 }
