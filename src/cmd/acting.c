@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "client/cleartext.h"
+#include "cmd/commands.h"
 #include "cmd/confined/confined.h"
 #include "cmd/lists/this_host.h"
 #include "cmd/options.h"

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cmd/command.h"
+#include "cmd/commands.h"
 
 static bool has_two_words(const struct command *command) { return strchr(command->name, ' ') != NULL; }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cmd/commands.h"
 #include "cmd/setup/site.h"
 #include "cmd/terminal/pager.h"
 

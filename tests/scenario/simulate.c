@@ -2,7 +2,7 @@
 #include <malloc.h>
 #include <stdio.h>
 
-#include "cmd/command.h"
+#include "cmd/commands.h"
 #include "cmd/options.h"
 #include "cmd/try/lab_program.h"
 

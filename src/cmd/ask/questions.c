@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/ask/number_view.h"
+#include "cmd/client/client.h"
 #include "cmd/rounds/case_view.h"
 #include "cmd/terminal/pager.h"
 #include "cmd/terminal/screen.h"
@@ -90,7 +91,7 @@ static void questions_print_firmness(const json_t *belief, uint32_t members) {
     char odds[32] = "";
     double top = 0;
     const json_t *posterior = json_object_get(belief, "posterior");
-    if (case_view_is(belief)) {
+    if (reply_is_case(belief)) {
         long long reached = reply_whole(json_object_get(belief, "jury"), "odds");
         if (reached > 0) (void)snprintf(odds, sizeof odds, "odds %lld", reached);
         (void)printf(" %-20s", screen_name(reply_text(belief, "reason", odds)));

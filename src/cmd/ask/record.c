@@ -4,8 +4,8 @@
 #include "cmd/ask/record_assets.h"
 #include "cmd/ask/record_report.h"
 #include "cmd/ask/record_view.h"
+#include "cmd/client/client.h"
 #include "cmd/client/markings.h"
-#include "cmd/lists/topic_list.h"
 #include "cmd/options.h"
 
 enum { OPTION_TOPIC, OPTION_REPORT, OPTION_BY_ASSET };
@@ -19,7 +19,7 @@ static const struct option_spec options[] = {
 
 static int record_note_marking(const struct invocation *invocation, const char *topic) {
     struct reply reply;
-    const int code = topic_list_get(invocation, topic, "", &reply);
+    const int code = client_get_topic(invocation, topic, "", &reply);
     if (code != COMMAND_DONE) return code;
     markings_note_name(reply_text(reply.json, "marking", NULL));
     reply_free(&reply);
@@ -35,7 +35,7 @@ static int record_run(const struct invocation *invocation) {
         return report != NULL ? command_misuse(invocation, "give either --by-asset or --report")
                               : record_assets_print(invocation, topic);
     int code = report != NULL ? record_note_marking(invocation, topic) : COMMAND_DONE;
-    if (code == COMMAND_DONE) code = topic_list_get(invocation, topic, "/record", &reply);
+    if (code == COMMAND_DONE) code = client_get_topic(invocation, topic, "/record", &reply);
     if (code != COMMAND_DONE) return code;
     if (report != NULL) code = record_report_write(invocation, report, reply.json);
     if (code == COMMAND_DONE && invocation->json) {

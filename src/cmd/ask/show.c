@@ -216,7 +216,7 @@ static void show_print_answer(const json_t *belief, uint32_t members) {
         (void)undecided_print(stdout, belief);
         return;
     }
-    if (case_view_is(belief)) {
+    if (reply_is_case(belief)) {
         (record_view_is(belief) ? record_view_print_question : case_view_print)(belief);
         return;
     }
@@ -267,7 +267,7 @@ static void show_print_subject(const json_t *belief) {
 static void show_print_belief(const json_t *belief, uint32_t members, bool wants_odds) {
     const json_t *finding = json_object_get(belief, "list");
     bool has_odds = wants_odds || finding == NULL,
-         lacks_promise = has_odds && !promise_view_is(belief) && !case_view_is(belief);
+         lacks_promise = has_odds && !promise_view_is(belief) && !reply_is_case(belief);
     char title[1024];
     char standing[1024];
     questions_standing(belief, standing, sizeof standing);
@@ -281,7 +281,7 @@ static void show_print_belief(const json_t *belief, uint32_t members, bool wants
     (round_view_is(belief) ? round_view_print : number_view_print_life)(belief);
     number_view_print_reading(belief);
     if (lacks_promise) show_print_support(belief);
-    if (!case_view_is(belief)) show_print_evidence(belief, members);
+    if (!reply_is_case(belief)) show_print_evidence(belief, members);
     show_print_notes(belief);
     show_print_family(belief);
     show_print_opening(belief);
@@ -328,7 +328,7 @@ static int explain_refusal(const struct invocation *invocation, const struct rep
 static void show_note_checkers(struct client *client, const json_t *belief) {
     char path[128];
     const char *name = reply_text(belief, "topic", "");
-    if (!case_view_is(belief) || !topic_name_valid(slice_of_text(name))) return;
+    if (!reply_is_case(belief) || !topic_name_valid(slice_of_text(name))) return;
     (void)snprintf(path, sizeof path, "/v1/topics/%s", name);
     json_t *topic = client_peek(client, path);
     if (json_object_get(topic, "checkers") != NULL)

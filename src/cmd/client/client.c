@@ -225,3 +225,16 @@ int family_parse(const struct invocation *invocation, const char *text, char ret
     path_escape(text, ret_path);
     return COMMAND_DONE;
 }
+
+int client_get_topic(const struct invocation *invocation, const char *topic, const char *resource,
+                     struct reply *ret_reply) {
+    char path[128];
+    struct client *client;
+    int code = options_check_topic(invocation, topic);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
+    if (code != COMMAND_DONE) return code;
+    (void)snprintf(path, sizeof path, "/v1/topics/%s%s", topic, resource);
+    code = client_get(client, path, ret_reply);
+    client_close(client);
+    return code;
+}

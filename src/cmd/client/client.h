@@ -33,6 +33,9 @@ int client_demand(struct client *client, const char *path, struct slice body, co
                   struct reply *ret_reply);
 /* client_demand without a body. */
 int client_get(struct client *client, const char *path, struct reply *ret_reply);
+/* client_get of /v1/topics/TOPIC, followed by `resource`, from the member of the first argument. */
+int client_get_topic(const struct invocation *invocation, const char *topic, const char *resource,
+                     struct reply *ret_reply);
 /* A new reference to an answer that the command can do without, or NULL. It prints nothing. */
 json_t *client_peek(struct client *client, const char *path);
 /* Prints a member's refusal, with a command to try next if there is one. Returns COMMAND_REFUSED. */
@@ -54,5 +57,11 @@ int family_parse(const struct invocation *invocation, const char *text, char ret
 
 /* For a command that cuts members off on purpose: no warning that their answers are stale or late. */
 void client_hush_staleness(void);
+
+/* Whether a belief or a topic has odds in place of a probability: a calibrated jury's, or one with a track record. */
+static inline bool reply_is_case(const json_t *owner) {
+    return json_is_string(json_object_get(owner, "topic")) &&
+           json_is_integer(json_object_get(json_object_get(owner, "terms"), "one_in"));
+}
 
 #endif

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "cmd/rounds/case_view.h"
+#include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
 #include "subject/subject.h"
 #include "wire/terms.h"
@@ -56,7 +56,7 @@ static enum question_match question_fit_whole(const struct subject *wanted, cons
 /* The member has found the text somewhere in the id, the title or the subject. */
 static enum question_match question_fit_words(const struct question_search *search, const json_t *belief) {
     const char *subject = reply_text(belief, "subject", ""), *title = reply_text(belief, "title", "");
-    if (case_view_is(belief)) return strcmp(subject, search->text) == 0 ? FIT_SUBJECT : FIT_NONE;
+    if (reply_is_case(belief)) return strcmp(subject, search->text) == 0 ? FIT_SUBJECT : FIT_NONE;
     if (search->subject.kind != SUBJECT_TEXT) return question_fit_whole(&search->subject, belief);
     if (subject[0] != '\0' && (strcasecmp(subject, search->subject.text) == 0 || strcmp(subject, search->text) == 0))
         return FIT_SUBJECT;

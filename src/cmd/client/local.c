@@ -8,7 +8,7 @@
 
 #include "client/cleartext.h"
 #include "cmd/client/settings_line.h"
-#include "cmd/setup/own_member.h"
+#include "home/directory.h"
 #include "home/keys.h"
 #include "subject/subject.h"
 
@@ -24,7 +24,7 @@ static bool local_has(struct local_machine *machine, const char *path, int mode)
 /* A member that `setup undo` has put away has a dot in its name. */
 static void local_read_members(const char *root, struct local_machine *machine) {
     char folder[CONFIG_PATH_BYTES], directory[CONFIG_PATH_BYTES], file[CONFIG_PATH_BYTES];
-    if (snprintf(folder, sizeof folder, "%s" OWN_MEMBERS_FOLDER, root) >= (int)sizeof folder) return;
+    if (snprintf(folder, sizeof folder, "%s" DIRECTORY_PACKAGED, root) >= (int)sizeof folder) return;
     DIR *listing = local_has(machine, folder, R_OK) ? opendir(folder) : NULL;
     if (listing == NULL) return;
     for (const struct dirent *entry; (entry = readdir(listing)) != NULL;) {

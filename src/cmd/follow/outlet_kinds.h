@@ -8,6 +8,8 @@
 #include "enforce/spares.h"
 #include "follow/outlets.h"
 
+extern const struct command command_follow;
+
 /* What an outlet is opened with. All of it outlives the outlet. */
 struct outlet_site {
     const struct invocation *invocation;

@@ -303,7 +303,7 @@ static void put_row(FILE *out, const json_t *belief, size_t h) {
             output_put_cell(out, text);
     }
     const char *name =
-        case_view_is(belief) ? NULL : json_string_value(json_array_get(json_object_get(belief, "hypotheses"), h));
+        reply_is_case(belief) ? NULL : json_string_value(json_array_get(json_object_get(belief, "hypotheses"), h));
     const json_t *odds = json_array_get(json_object_get(belief, "log_odds_quanta"), h);
     (void)fprintf(out, ",%lld,", reply_whole(belief, "height"));
     output_put_cell(out, name != NULL ? name : "");
@@ -313,7 +313,7 @@ static void put_row(FILE *out, const json_t *belief, size_t h) {
     else
         (void)fputs(",,", out);
     (void)fputc(',', out);
-    if (!case_view_is(belief)) (void)fprintf(out, "%lld", reply_whole(belief, "flip_margin"));
+    if (!reply_is_case(belief)) (void)fprintf(out, "%lld", reply_whole(belief, "flip_margin"));
     (void)fprintf(out, ",%lld,%lld,%s,", reply_whole(belief, "contributors"), reply_whole(belief, "items"),
                   reply_text(belief, "certificate_sha256", ""));
     output_put_cell(out, reply_text(belief, "subject", ""));
@@ -645,7 +645,7 @@ static int export_read_filters(struct export *export) {
     if (code == COMMAND_DONE)
         code = option_number(invocation, OPTION_MIN_SUPPORT, 0, MEMBERS_MAX, 0, &export->min_support);
     if (code != COMMAND_DONE || topic == NULL) return code;
-    code = topic_list_get(invocation, topic, "", &reply);
+    code = client_get_topic(invocation, topic, "", &reply);
     if (code != COMMAND_DONE) return code;
     export->is_of_list = strcmp(reply_text(reply.json, "kind", "list"), "list") == 0;
     if (record_view_is(reply.json) && !export->format->has_patterns && invocation->arguments_count == 1 &&

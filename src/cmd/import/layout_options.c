@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "cmd/client/evidence.h"
 #include "cmd/options.h"
+#include "import/jury/layout_draft.h"
 #include "import/jury/layout_notes.h"
 #include "text/stream.h"
 

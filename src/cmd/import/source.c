@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "cmd/commands.h"
 #include "cmd/import/engine.h"
 #include "cmd/import/run_note.h"
 #include "cmd/operate/traffic_view.h"

@@ -1,7 +1,7 @@
 /* credimus overlap: how far the members of a group list the same subjects. */
 #include "publish/overlap.h"
+#include "cmd/client/client.h"
 #include "cmd/lists/overlap_view.h"
-#include "cmd/lists/topic_list.h"
 #include "cmd/options.h"
 #include "wire/terms.h"
 
@@ -14,7 +14,7 @@ static const struct option_spec options[] = {
 
 static int overlap_run(const struct invocation *invocation) {
     struct reply reply;
-    int code = topic_list_get(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS), "/overlap", &reply);
+    int code = client_get_topic(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS), "/overlap", &reply);
     if (code != COMMAND_DONE) return code;
     if (!json_is_array(json_object_get(reply.json, "sources")))
         code = command_refuse(invocation, status_name(STATUS_BAD_FORMAT), "the member's answer names no sources");

@@ -5,6 +5,7 @@
 #include "base/decimal.h"
 #include "cmd/ask/number_view.h"
 #include "cmd/ask/terms_view.h"
+#include "cmd/client/client.h"
 #include "cmd/client/evidence.h"
 #include "cmd/lists/witness_view.h"
 #include "cmd/options.h"
@@ -129,7 +130,7 @@ static void topic_print_terms(const json_t *topic) {
     terms_view_print(topic);
     (void)printf("  %s`credimus topic propose --help` explains the terms.\n",
                  is_list ? "" : "The window is how long the last members are waited for. ");
-    if (strcmp(kind, "jury") == 0 && !case_view_is(topic))
+    if (strcmp(kind, "jury") == 0 && !reply_is_case(topic))
         (void)printf("  %s\n", accuracy_sentence(terms_view_measured_accuracy(topic), sentence));
     if (screen_cleaned(reply_text(topic, "warning", ""), warning, sizeof warning)[0] != '\0')
         (void)printf("  Warning: %s.\n", warning);

@@ -8,19 +8,6 @@
 
 #define TOPIC_LIST_ENTRIES "/list?format=entries"
 
-int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
-                   struct reply *ret_reply) {
-    char path[128];
-    struct client *client;
-    int code = options_check_topic(invocation, topic);
-    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
-    if (code != COMMAND_DONE) return code;
-    (void)snprintf(path, sizeof path, "/v1/topics/%s%s", topic, resource);
-    code = client_get(client, path, ret_reply);
-    client_close(client);
-    return code;
-}
-
 typedef void topic_list_visit(void *context, const struct list_entry *entry, uint32_t rank);
 
 static enum status topic_list_take_rank(struct slice *line, uint32_t *ret_rank) {
@@ -61,7 +48,7 @@ static int topic_list_each(const struct invocation *invocation, const char *topi
                            struct blocklist_choice *choice, topic_list_visit *visit, void *context,
                            enum marking *ret_marking) {
     struct reply reply;
-    int code = topic_list_get(invocation, topic, resource, &reply);
+    int code = client_get_topic(invocation, topic, resource, &reply);
     if (code != COMMAND_DONE) return code;
     choice->has_covers = reply.has_covers;
     choice->witnesses = reply.witnesses;

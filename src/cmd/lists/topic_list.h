@@ -7,9 +7,6 @@
 
 /* All talk to the member of the first argument, and return as client_get does. */
 
-/* GET /v1/topics/TOPIC, followed by `resource`. */
-int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
-                   struct reply *ret_reply);
 /* Writes the list as the options of cmd/lists/list_output.h say. `best` is as in a blocklist_choice. */
 int topic_list_export(const struct invocation *invocation, const char *topic, uint32_t best, bool is_by_foresight);
 /* Fills an empty set with the list's holes, for cutouts_pattern. The caller frees them, even on failure. */

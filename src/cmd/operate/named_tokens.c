@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "client/connection.h"
+#include "cmd/commands.h"
 #include "cmd/operate/audit_reader.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"

@@ -5,12 +5,6 @@
 
 #include "cmd/command.h"
 
-/* Of a belief or a topic. It also holds of those that cmd/ask/record_view.h shows. */
-static inline bool case_view_is(const json_t *owner) {
-    return json_is_string(json_object_get(owner, "topic")) &&
-           json_is_integer(json_object_get(json_object_get(owner, "terms"), "one_in"));
-}
-
 /* From the fields "one_in", "by_class" and, if it is there, "members". */
 void case_view_print_promise(const json_t *jury);
 /* The same for a newcomer who is to vote on a jury's terms. */

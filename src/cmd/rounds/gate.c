@@ -6,6 +6,7 @@
 #include "base/num.h"
 #include "cmd/client/client.h"
 #include "cmd/client/markings.h"
+#include "cmd/commands.h"
 #include "cmd/options.h"
 #include "cmd/rounds/round_view.h"
 #include "cmd/terminal/output.h"

@@ -95,9 +95,9 @@ static const char *round_view_said(const json_t *heard) {
 void round_view_print(const json_t *belief) {
     char text[HYPOTHESIS_BYTES_MAX + 1];
     const json_t *round = json_object_get(belief, "round"),
-                 *heard = case_view_is(belief) ? NULL : json_object_get(round, "heard");
+                 *heard = reply_is_case(belief) ? NULL : json_object_get(round, "heard");
     long long silent = reply_whole(belief, "items") - reply_whole(belief, "contributors");
-    if (!number_view_is(belief) && !case_view_is(belief)) (void)puts("  " PROMISE_OF_PLAIN_JURY);
+    if (!number_view_is(belief) && !reply_is_case(belief)) (void)puts("  " PROMISE_OF_PLAIN_JURY);
     if (!json_is_object(round)) {
         if (strcmp(reply_text(belief, "status", ""), "open") == 0) return;
         (void)printf("  The %s is sealed, so this is final", record_view_is(belief) ? "question" : "round");
@@ -152,7 +152,7 @@ void round_view_print_topic(const json_t *topic) {
                                                                   : "  Members see each other's votes.");
         round_view_print_strengths(topic);
         round_view_print_answers(topic);
-        if (case_view_is(topic))
+        if (reply_is_case(topic))
             case_view_print_terms(json_object_get(topic, "terms"), json_object_get(topic, "checkers") != NULL);
         else
             (void)puts("  " PROMISE_OF_PLAIN_JURY);

@@ -11,6 +11,7 @@
 #include "base/region.h"
 #include "cmd/client/client.h"
 #include "cmd/client/succession.h"
+#include "cmd/commands.h"
 #include "cmd/group/card.h"
 #include "cmd/group/fingerprint.h"
 #include "cmd/group/group_about.h"

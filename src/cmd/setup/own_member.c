@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "cmd/client/client.h"
+#include "cmd/commands.h"
 #include "cmd/group/joining.h"
 #include "cmd/options.h"
 #include "cmd/setup/host.h"

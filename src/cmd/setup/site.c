@@ -16,6 +16,7 @@
 #include "base/check.h"
 #include "cmd/acting.h"
 #include "cmd/client/client.h"
+#include "cmd/commands.h"
 #include "cmd/group/fingerprint.h"
 #include "cmd/operate/notifier.h"
 #include "cmd/options.h"

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "cmd/commands.h"
 #include "cmd/options.h"
 #include "cmd/setup/host.h"
 #include "cmd/setup/host_setup.h"

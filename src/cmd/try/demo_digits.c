@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "http/page.h"
+#include "text/page_file.h"
 
 enum { DIGITS_MODELS = 4, DIGITS_KNOWN = 400, DIGITS_NAME_BYTES = 32 };
 

@@ -12,7 +12,7 @@
 #include "cmd/try/demo.h"
 #include "cmd/try/testnet.h"
 #include "codec/rfc3339.h"
-#include "http/page.h"
+#include "text/page_file.h"
 #include "text/scan.h"
 
 #define OFFICE_LIES "lies.csv"

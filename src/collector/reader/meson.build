@@ -2,7 +2,7 @@ reader_deps = [subject_dep, belief_dep, home_dep, zlib, libzip, expat, compiler.
 reader_lib = static_library('reader',
   'echo.c', 'exchange.c', 'report.c', 'sniff.c', 'tokens.c', 'unpack.c',
   'evidence/base_rates.c', 'evidence/evidence_file.c', 'evidence/evidence_row.c', 'evidence/influx.c',
-  'evidence/judged.c', 'evidence/logger.c', 'evidence/row_belief.c', 'evidence/row_doubts.c', 'evidence/row_jury.c',
+  'evidence/judged.c', 'evidence/logger.c', 'evidence/prediction.c', 'evidence/row_belief.c', 'evidence/row_doubts.c', 'evidence/row_jury.c',
   'evidence/row_label.c',
   'evidence/row_layout.c', 'evidence/row_names.c', 'evidence/row_reading.c', 'evidence/row_strays.c',
   'evidence/row_vote.c', 'evidence/senml.c',

@@ -15,15 +15,9 @@
 
 #include "base/bytes.h"
 #include "base/status.h"
+#include "text/page_file.h"
 #include "text/text.h"
 #include "wire/genesis.h"
-
-struct page_file {
-    const char *name; /* without a folder */
-    const char *type; /* its media type */
-    struct slice content;
-    struct slice packed; /* the same by gzip (RFC 1952) */
-};
 
 /* Written by scripts/embed from web/. */
 extern const struct page_file page_files[];

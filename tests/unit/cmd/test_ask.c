@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "cmd/commands.h"
 #include "cmd/options.h"
 
 /* The member's directory is missing, so a question that is well put is refused, and one that is not is a misuse. */

@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "cmd/command.h"
+#include "cmd/commands.h"
 #include "cmd/options.h"
 
 static char printed[1024];

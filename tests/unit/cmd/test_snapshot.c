@@ -15,6 +15,7 @@
 
 #include "../http/client.h"
 #include "../http/world.h"
+#include "cmd/commands.h"
 #include "cmd/options.h"
 #include "home/config.h"
 #include "home/directory.h"

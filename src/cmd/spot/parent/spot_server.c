@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "home/interrupt.h"
-#include "http/page.h"
+#include "text/page_file.h"
 #include "text/scan.h"
 
 enum {

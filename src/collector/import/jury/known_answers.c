@@ -10,7 +10,7 @@ static enum status known_answers_take(void *context, const struct prediction *ro
     struct dictionary_entry *entry;
     (void)upload;
     if (row->truth == PLAIN_NO_VOTE) return STATUS_OK;
-    TRY(predictions_check_subject(row->subject, row->line, ret_blame));
+    TRY(prediction_check_subject(row->subject, row->line, ret_blame));
     dictionary_enter(&answers->subjects, &row->subject, 1, &entry);
     if (entry->value > 0 && entry->value != row->truth + 1)
         return blame_line(ret_blame, row->line, STATUS_CONFLICT,

@@ -17,9 +17,6 @@ enum status layouts_conclude(struct importer *importer, enum status status) MUST
 /* Prints the warnings about what was read since the last call. STATUS_CONFLICT if a guess is in doubt. */
 enum status layouts_judge_guesses(struct importer *importer) MUST_USE;
 
-/* After a refusal: gives the draft a layout for this file too, if it has none. Nothing is said, and the error stays. `hypotheses` may be NULL. */
-void layouts_draft(const struct importer *importer, const char *place, const json_t *hypotheses, bool is_answers);
-
 /* For a dry run: each file's layout and first rows. */
 void layouts_print(const struct layouts *layouts, FILE *out);
 /* A file of layouts, with a line for each column. */

@@ -262,7 +262,7 @@ static enum status own_model_take_case(void *context, const struct prediction *r
     struct own_model *model = context;
     if (row->is_pending) return STATUS_OK;
     TRY(own_model_check_columns(model, row->line, ret_blame));
-    TRY(predictions_check_subject(row->subject, row->line, ret_blame));
+    TRY(prediction_check_subject(row->subject, row->line, ret_blame));
     TRY(predictions_keep_form(&model->form_name, row, ret_blame));
     if (row->judge.bytes > 0 && model->judges.count > 0 && dictionary_find(&model->judges, row->judge) == NULL)
         return blame_line(

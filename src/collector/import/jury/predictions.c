@@ -38,14 +38,6 @@ enum status predictions_keep_form(const char **form, const struct prediction *ro
         name, *form);
 }
 
-enum status predictions_check_subject(struct slice subject, uint64_t line, struct blame *ret_blame) {
-    if (field_text_valid(subject, SUBJECT_BYTES_MAX)) return STATUS_OK;
-    return blame_line(
-        ret_blame, line, STATUS_BAD_VALUE,
-        "a subject has 1 to %d bytes and no control character; name a column of ids with --column subject=NAME",
-        SUBJECT_BYTES_MAX);
-}
-
 void predictions_enter_cases(struct predictions *predictions, const struct slice *subjects, size_t count,
                              struct dictionary_entry **ret_entries) {
     dictionary_enter(&predictions->subjects, subjects, count, ret_entries);
@@ -66,7 +58,7 @@ enum status predictions_place_case(struct predictions *predictions, struct slice
         predictions->last = near;
     } else if (predictions->last == NULL || !slice_equal(dictionary_text(predictions->last), subject)) {
         struct dictionary_entry *entry;
-        TRY(predictions_check_subject(subject, line, ret_blame));
+        TRY(prediction_check_subject(subject, line, ret_blame));
         predictions_enter_cases(predictions, &subject, 1, &entry);
     }
     *ret_at = predictions->last->value - 1;

@@ -42,11 +42,6 @@ enum status predictions_place_case(struct predictions *predictions, struct slice
                                    size_t *ret_at, struct blame *ret_blame) MUST_USE;
 enum status predictions_add_judge(struct predictions *predictions, struct slice name, uint64_t line,
                                   struct blame *ret_blame) MUST_USE;
-/* For the short path: gives each row's first vote the value of its subject, if that is there yet. Files in one order need no hashing. */
-void predictions_find_places(const struct dictionary *subjects, struct short_vote *votes, size_t rows, uint32_t each);
-/* Refuses what a member would. */
-enum status predictions_check_subject(struct slice subject, uint64_t line, struct blame *ret_blame) MUST_USE;
-
 struct conformal_guess predictions_guess(const struct prediction *row, uint32_t classes);
 static inline bool predictions_lacks_scores(const struct prediction *row, uint32_t classes) {
     return row->vote != PLAIN_NO_VOTE && !prediction_rates_all(row->form, classes);

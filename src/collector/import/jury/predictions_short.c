@@ -6,26 +6,6 @@
 /* Rows whose cells are fetched ahead. */
 enum { PREDICTIONS_AHEAD = 12 };
 
-void predictions_find_places(const struct dictionary *subjects, struct short_vote *votes, size_t rows,
-                             uint32_t each) {
-    const struct dictionary_entry *entry = NULL, *entries[DICTIONARY_BATCH_MAX];
-    struct slice texts[DICTIONARY_BATCH_MAX];
-    for (size_t row = 0; row < rows;) {
-        entry = dictionary_next(subjects, entry);
-        if (entry != NULL && slice_equal(dictionary_text(entry), votes[row * each].subject)) {
-            votes[row++ * each].place = entry->value;
-            continue;
-        }
-        const size_t count = row == 0 ? 1 : num_min_size(rows - row, DICTIONARY_BATCH_MAX);
-        for (size_t i = 0; i < count; i++) texts[i] = votes[(row + i) * each].subject;
-        dictionary_find_all(subjects, texts, count, entries);
-        for (size_t i = 0; i < count; i++) {
-            entry = entries[i];
-            votes[row++ * each].place = entry != NULL ? entry->value : 0;
-        }
-    }
-}
-
 /* The gaps are those of predictions_guess. */
 static void predictions_prepare(const void *context, struct short_vote *votes, size_t rows, uint32_t each) {
     for (size_t i = 0; i < rows * each; i++) {
@@ -43,7 +23,7 @@ static void predictions_prepare(const void *context, struct short_vote *votes, s
                             .gap;
     }
     const struct predictions_work *work = context;
-    if (work->earlier_cases > 0) predictions_find_places(&work->predictions->subjects, votes, rows, each);
+    if (work->earlier_cases > 0) short_path_find_places(&work->predictions->subjects, votes, rows, each);
 }
 
 /* Places the first rows, by whichever path they will be taken. */

@@ -6,9 +6,9 @@
 
 #include "arrays/backtest.h"
 #include "base/num.h"
-#include "import/jury/predictions.h"
 #include "import/questions/track_files.h"
 #include "import/weigh/offline.h"
+#include "reader/evidence/short_path.h"
 #include "reader/evidence/vote.h"
 #include "text/array.h"
 #include "wire/field.h"
@@ -177,7 +177,7 @@ static struct logbook_work *logbook_work_of(const void *file) { return ((const s
 static void logbook_prepare(const void *context, struct short_vote *votes, size_t rows, uint32_t each) {
     const struct logbook_work *work = logbook_work_of(context);
     for (size_t row = 0; row < rows; row++) votes[row * each].place = 0;
-    if (work->earlier > 0) predictions_find_places(&work->subjects, votes, rows, each);
+    if (work->earlier > 0) short_path_find_places(&work->subjects, votes, rows, each);
 }
 
 static void logbook_place_first(struct logbook_work *work, struct short_vote *votes, size_t rows, uint32_t each) {

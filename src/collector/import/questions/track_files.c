@@ -2,8 +2,8 @@
 
 #include "arrays/logliks.h"
 #include "base/check.h"
-#include "import/jury/predictions.h"
 #include "import/weigh/offline.h"
+#include "reader/evidence/short_path.h"
 #include "reader/evidence/vote.h"
 #include "text/scan.h"
 
@@ -15,7 +15,7 @@ static enum status track_file_hand_over(const struct track_file *file, const str
     if (row.is_numbered && !file->is_joined)
         return blame_line(ret_blame, row.line, STATUS_MISSING,
                           "no column names the questions; call it \"subject\", or add --column subject=NAME");
-    TRY(predictions_check_subject(row.subject, row.line, ret_blame));
+    TRY(prediction_check_subject(row.subject, row.line, ret_blame));
     return file->take(file->context, &row, ret_blame);
 }
 

@@ -2,6 +2,7 @@
 #ifndef IMPORT_MERGE_H
 #define IMPORT_MERGE_H
 
+#include "import/input.h"
 #include "import/weigh/claims.h"
 #include "publish/blocklist.h"
 #include "publish/overlap.h"
@@ -21,6 +22,9 @@ struct merger *merger_open(uint32_t count, uint32_t own, const struct topic_term
 /* Adds the next source. Fails as claims_of does, and can then only be closed. */
 enum status merger_add(struct merger *merger, const struct reports *reports, const struct model *model,
                        uint32_t *ret_unexplained, struct blame *ret_blame) MUST_USE;
+/* Reads and frees a loaded file of reports, adds it as the next source by the default model, and says on standard error what it
+ * left out. An empty list is a source without claims. */
+enum status input_merge(struct importer *importer, struct input *input, struct merger *merger);
 
 /* Where the earlier source lists a subject and counts, the later one is no further witness. Both are below 32. */
 void merger_relate(struct merger *merger, uint32_t earlier, uint32_t later);

@@ -5,12 +5,8 @@
 
 #include "import/input.h"
 #include "import/weigh/account.h"
-#include "import/weigh/merge.h"
 #include "reader/evidence/upload.h"
 
-/* Reads and frees a loaded file of reports, adds it as the next source by the default model, and says on standard error what it
- * left out. An empty list is a source without claims. */
-enum status input_merge(struct importer *importer, struct input *input, struct merger *merger);
 /* Hands the votes or readings of a loaded file to `reading->predict` or `take`, and says on standard error what it left out. The caller
  * sets only the topic, the subject and the receiver. */
 enum status input_plain_rows(struct importer *importer, struct input *input, struct upload_reading *reading);

@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "crypto/short_hash.h"
+#include "reader/tokens.h"
 
 #define PLAIN_NO_VOTE UINT32_MAX
 
@@ -60,5 +61,8 @@ static inline uint32_t prediction_digest(const struct prediction *prediction, ui
     }
     return ((uint32_t)(hash >> 39) ^ (prediction->truth & 0x7f)) << 7 | (prediction->vote + 2);
 }
+
+/* Refuses what a member would. */
+enum status prediction_check_subject(struct slice subject, uint64_t line, struct blame *ret_blame) MUST_USE;
 
 #endif

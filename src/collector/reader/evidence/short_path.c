@@ -428,3 +428,22 @@ void short_path_close(struct short_path *path) {
     }
     free(path);
 }
+
+void short_path_find_places(const struct dictionary *subjects, struct short_vote *votes, size_t rows, uint32_t each) {
+    const struct dictionary_entry *entry = NULL, *entries[DICTIONARY_BATCH_MAX];
+    struct slice texts[DICTIONARY_BATCH_MAX];
+    for (size_t row = 0; row < rows;) {
+        entry = dictionary_next(subjects, entry);
+        if (entry != NULL && slice_equal(dictionary_text(entry), votes[row * each].subject)) {
+            votes[row++ * each].place = entry->value;
+            continue;
+        }
+        const size_t count = row == 0 ? 1 : num_min_size(rows - row, DICTIONARY_BATCH_MAX);
+        for (size_t i = 0; i < count; i++) texts[i] = votes[(row + i) * each].subject;
+        dictionary_find_all(subjects, texts, count, entries);
+        for (size_t i = 0; i < count; i++) {
+            entry = entries[i];
+            votes[row++ * each].place = entry != NULL ? entry->value : 0;
+        }
+    }
+}

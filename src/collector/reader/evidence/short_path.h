@@ -8,6 +8,7 @@
 #define READER_SHORT_PATH_H
 
 #include "reader/evidence/prediction.h"
+#include "text/dictionary.h"
 #include "wire/questions/track_record.h"
 
 /* A piece and its votes fit a core's cache. */
@@ -41,6 +42,9 @@ struct short_receiver {
     uint32_t (*recall)(void *context, const struct prediction *row);
     size_t piece_bytes;
 };
+
+/* For a receiver: gives each row's first vote the value of its subject, if that is there yet. Files in one order need no hashing. */
+void short_path_find_places(const struct dictionary *subjects, struct short_vote *votes, size_t rows, uint32_t each);
 
 /* The rest is private to this room. */
 
