@@ -554,13 +554,19 @@ def it_goes_on_after_a_clock_that_was_ahead(cluster: Cluster) -> None:
     assert "clock was set back" in said and "\n0 reported" not in said, said
 
 
-def the_service_ends_with_its_station(cluster: Cluster) -> None:
+def the_service_reports_with_its_token_and_ends_with_its_station(cluster: Cluster) -> None:
     unit = (OFFICE.parents[1] / "packaging/systemd/credimus-station@.service.in").read_text()
     line = shlex.split(unit.partition("ExecStart=")[2].partition("\n")[0].replace("$$", "$"))
-    given = {"CREDIMUS": os.path.abspath(cluster.binary), "MEMBER": "m0", "STATE_DIRECTORY": ".", "SOURCE": "cat"}
-    environment = {**os.environ, **given, "OPTIONS": "--topic none"}
-    with subprocess.Popen(line, cwd=cluster.directory, env=environment, stdin=subprocess.PIPE) as service:
-        assert service.wait(WATCHDOG_S) == 1
+    member, past = cluster.members[0], write(Path(cluster.directory), "served.csv", pump_rows(12000, 12005))
+    given = {"CREDIMUS": os.path.abspath(cluster.binary), "CREDIMUS_TOKEN": member.token}
+    given |= {"STATE_DIRECTORY": ".", "RUNTIME_DIRECTORY": "."}
+    for source, topic, code in (f"cat {past}", "slow", 0), ("cat", "none", 1):
+        options = f"--topic {topic} --genesis genesis.json --answer-every 0"
+        environment = {**os.environ, **given, "MEMBER": f"http://{member.config['api']}", "SOURCE": source}
+        with subprocess.Popen(
+            line, cwd=cluster.directory, env=environment | {"OPTIONS": options}, stdin=subprocess.PIPE, umask=0o077
+        ) as service:
+            assert service.wait(WATCHDOG_S) == code
 
 
 def lines_without_a_time_that_waited_for_the_member_are_left_out(cluster: Cluster) -> None:
@@ -592,7 +598,7 @@ def pipes() -> None:
             a_file_that_is_moved_away_after_a_kill_leaves_nothing_behind,
             a_past_of_its_own_is_not_held_into_the_present,
             it_goes_on_after_a_clock_that_was_ahead,
-            the_service_ends_with_its_station,
+            the_service_reports_with_its_token_and_ends_with_its_station,
             lines_without_a_time_that_waited_for_the_member_are_left_out,
         ):
             print(case.__name__, flush=True)
