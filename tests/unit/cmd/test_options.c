@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "cmd/commands.h"
 #include "cmd/options.h"
 
 enum { OPTION_COUNT, OPTION_OUTPUT, OPTION_FORCE };
