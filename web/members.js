@@ -20,7 +20,7 @@ const TROUBLES = {
   no_address: 'No address is known', no_host: 'Its host name does not resolve', closed: 'Nothing is listening on its port',
   silent: 'No response; check the firewall', stranger: 'Another program is on its port', other_key: 'It has a different key',
   refused: 'It rejects this member’s key', other_group: 'It has a different genesis',
-  out_of_scope: 'This member may not dial the address that it announces', older: 'It runs a release before 0.9.0; upgrade it',
+  out_of_scope: 'This member may not dial the address that it announces', older: 'It runs a release before 0.10.0; upgrade it',
 };
 
 /** @type {(texts: Record<string, string>, name: string | null) => string | null} */

@@ -190,7 +190,7 @@ def a_bad_part_of_the_allow_list_harms_no_other() -> None:
         assert visit(member, "mail")["state"] == "behind" and not visit(member, "mail")["applied"]
 
 
-def members_and_hosts_that_are_too_old_are_named() -> None:
+def an_old_member_is_named_and_a_mere_reader_is_no_host() -> None:
     with Cluster(1, engine="native") as cluster, Follower(cluster, "host") as follower, Server() as server:
         member = cluster.members[0]
         tell([member], ["192.0.2.1"])
@@ -204,17 +204,13 @@ def members_and_hosts_that_are_too_old_are_named() -> None:
         done = subprocess.run(line, capture_output=True, text=True, check=False)
         assert done.returncode != 0 and "older release, upgrade it" in done.stderr, done
 
-        # The requests of hosts of 0.3.0 and 0.4.0.
-        for name, query in ("three", "since=0"), ("four", "version=2&applied=true"):
+        held = {"Credimus-Held": "0 0 0"}
+        for name, version, headers in ("first", 1, held), ("mute", 2, {}), ("host", 2, held):
             token = Host(member, name, role="report,own").token
             member.request("GET", f"/{TOPIC}/certificate?since=0", token=token)
-            member.request("GET", f"/{TOPIC}/own?{query}", token=token)
-        for said in (
-            cluster.run("status", member.directory, "--check", expect=1),
-            cluster.run("status", member.directory),
-            cluster.run("unban", member.directory, "192.0.2.9", expect=1),
-        ):
-            assert all(re.search(f"{name}.*upgrade it", said) for name in ("three", "four")), said
+            member.request("GET", f"/{TOPIC}/own?version={version}&applied=true", token=token, headers=headers)
+        hosts = [it["token"] for it in member.get("/v1/followers")["followers"] if "applied" in it]
+        assert hosts == ["host"], "a reader that may ignore the overrides passes for a host"
 
 
 def no_list_is_enforced_without_the_members_word() -> None:
@@ -268,7 +264,7 @@ STORIES: list[Callable[[], None]] = [
     a_large_update_is_logged_as_counts,
     the_members_word_counts_whatever_the_group_does,
     a_bad_part_of_the_allow_list_harms_no_other,
-    members_and_hosts_that_are_too_old_are_named,
+    an_old_member_is_named_and_a_mere_reader_is_no_host,
     no_list_is_enforced_without_the_members_word,
 ]
 

@@ -99,7 +99,8 @@ class Machine:
     def get(self, path: str, token: str = "") -> dict:
         api = json.loads((self.directory / "config.json").read_text())["api"].replace("0.0.0.0", "127.0.0.1")
         token = token or (self.directory / "token").read_text().strip()
-        request = urllib.request.Request(f"https://{api}{path}", headers={"Authorization": f"Bearer {token}"})
+        headers = {"Authorization": f"Bearer {token}", "Credimus-Held": "0 0 0"}
+        request = urllib.request.Request(f"https://{api}{path}", headers=headers)
         tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self.directory / "tls-ca.crt"))
         try:
             return json.load(urllib.request.build_opener(urllib.request.ProxyHandler({}), tls).open(request))

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "base/rules.h"
 #include "cmd/terminal/screen.h"
 
 enum { UNAPPLIED_RELEASE_MS = 4000, UNAPPLIED_PAUSE_MS_MIN = 20, UNAPPLIED_PAUSE_MS_MAX = 320 };
@@ -18,7 +17,6 @@ static const struct unapplied_state {
     {"unknown", false, "the member can't tell, since it no longer answers"},
     {"silent", false, "is not in touch with the member. Run `credimus status` there, or remove it if it is retired"},
     {"keeps", false, "keeps entries that the member has forgotten. See `credimus status`"},
-    {"older", false, "runs a release before " OLDEST_PEER_RELEASE "; upgrade it"},
     {NULL, true, "has not applied the latest changes. Run `credimus status` there"},
 };
 

@@ -20,8 +20,8 @@
 enum { RULES_FIRST = 1, RULES_NEWEST = 14 };
 
 /* The oldest release that runs beside this one, and the newest rules that it knows. */
-#define OLDEST_PEER_RELEASE "0.9.0"
-enum { OLDEST_PEER_RULES = 12 };
+#define OLDEST_PEER_RELEASE "0.10.0"
+enum { OLDEST_PEER_RULES = 13 };
 
 /* The first rules with each feature. */
 enum {

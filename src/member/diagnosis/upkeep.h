@@ -62,7 +62,6 @@ struct follower_visit {
     uint64_t list_stalled_us, own_stalled_us;
     /* Of its last request for the own list. */
     bool is_host; /* there was one */
-    bool obeys;   /* it takes all overrides, and says what it holds */
     uint64_t own_position, overrides_position;
     uint64_t applied_position, applied_overrides; /* the last that its outlets had */
     uint64_t own_mono_us;

@@ -162,7 +162,7 @@ static void allow_fleet_declare_one(struct allow_declaration *declaration, struc
         return;
     }
     entry->until_s = is_session ? now_s + ALLOW_DECLARED_LASTS_S : 0;
-    entry->tried_s = is_session || declaration->wish->is_whole ? 0 : now_s;
+    entry->tried_s = is_session ? 0 : now_s;
     allow_fleet_cover(entry);
     allow_fleet_count(declaration, entry);
 }
@@ -179,7 +179,7 @@ static bool allow_fleet_is_wished(const struct allow_wish *wish, const char *tex
 static bool allow_fleet_goes(const struct allow_entry *entry, const void *context) {
     const struct allow_declaration *declaration = context;
     return hash_equal(&entry->key, &declaration->host->key) &&
-           (declaration->wish->is_whole || entry->trouble[0] != '\0' ||
+           (entry->trouble[0] != '\0' ||
             (entry->tried_s != 0 && !allow_fleet_is_wished(declaration->wish, entry->text)));
 }
 

@@ -49,13 +49,11 @@ struct allow_wish {
     const char *const *texts;
     size_t count;
     size_t sessions; /* so many of the last texts are addresses from which set-up has run */
-    bool
-        is_whole; /* as from release 0.4: it replaces all that the host has declared, and none of it is a session's */
     bool has_line;
 };
 
 /* Replaces what the host has declared in the book, whose other hosts are all live. Each text becomes an entry, with a trouble if
- * it is refused, unless it is private or repeated. Unless the wish is whole, earlier sessions and entries of release 0.4 stay, and what
+ * it is refused, unless it is private or repeated. Earlier sessions and stored entries of release 0.4 stay, and what
  * the owner has removed stays removed. Returns the place of the host's first entry; the others follow. */
 size_t allow_fleet_declare(struct allow_book *book, struct filter *filter, const struct allow_holder *host,
                            const struct allow_wish *wish, uint64_t now_s);

@@ -17,7 +17,7 @@ from machines import AGREED, BANNED, DOUBTED, HUB, LATER, PACKAGE, RELEASED, Mac
 from publisher import publishing
 
 MACHINES = ["alpha", "beta", "gamma", "delta", "mail", "firewall"]
-RULES_BEFORE, RULES_AFTER = 12, 13
+RULES_BEFORE, RULES_AFTER = 13, 14
 PROBE_PORT, PROBE_PAUSE_S, PROBE_LIMIT_S = 19, 0.002, 1800
 COUNT = f"""
 import collections, json, socket

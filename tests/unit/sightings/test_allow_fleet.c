@@ -58,9 +58,8 @@ static size_t allow_test_declare(struct allow_book *book, uint8_t host, unsigned
         (void)snprintf(texts[i], sizeof texts[i], "11.%u.%zu.0/%u", second, i, bits);
         all[i] = texts[i];
     }
-    size_t first =
-        allow_fleet_declare(book, &filter, &holder,
-                            &(struct allow_wish){all, count, .is_whole = true, .has_line = true}, ALLOW_TEST_NOW_S);
+    size_t first = allow_fleet_declare(book, &filter, &holder, &(struct allow_wish){all, count, .has_line = true},
+                                       ALLOW_TEST_NOW_S);
     allow_fleet_trim_refusals(book, first, ALLOW_TEST_NOW_S);
     for (size_t i = first; i < book->count; i++) taken += book->at[i].covers.networks.count;
     assert_true(book->count - first - taken <= ALLOW_REFUSALS_KEPT);
@@ -122,7 +121,8 @@ static void a_host_changes_only_what_follows_it(void **state) {
     struct allow_book book = {0};
     uint64_t now_s = ALLOW_TEST_NOW_S;
     (void)state;
-    allow_test_wish(&book, (struct allow_wish){texts, 2, .is_whole = true}, now_s, "11.0.0.1 11.0.0.2 ");
+    allow_test_wish(&book, (struct allow_wish){texts, 2, .sessions = 0}, now_s, "11.0.0.1 11.0.0.2 ");
+    book.at[0].tried_s = book.at[1].tried_s = 0; /* as release 0.4 has stored them */
     allow_test_wish(&book, (struct allow_wish){texts + 1, 2, .sessions = 1}, now_s, "11.0.0.1 11.0.0.2 11.0.0.3+ ");
     allowlist_free(&book.at[1].covers);
     allow_test_wish(&book, (struct allow_wish){texts + 1, 1, .has_line = true}, now_s,

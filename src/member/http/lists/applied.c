@@ -11,7 +11,7 @@ enum { APPLIED_SILENT_US = 30 * 1000000, APPLIED_START_US = 15 * 1000000 };
 enum { APPLIED_NAMED_VISITS = FOLLOWERS_SET_SLOTS * FOLLOWERS_NAMED_SETS };
 
 /* A token has the last of these that one of its addresses has, since a silent one may be its former address. */
-enum applied_state { APPLIED_UNKNOWN, APPLIED_SILENT, APPLIED_ALL, APPLIED_KEEPS, APPLIED_OLDER, APPLIED_BEHIND };
+enum applied_state { APPLIED_UNKNOWN, APPLIED_SILENT, APPLIED_ALL, APPLIED_KEEPS, APPLIED_BEHIND };
 
 void applied_note(struct follower_visit *visit) {
     if (!visit->progress.is_applied) return;
@@ -32,7 +32,7 @@ static const struct follower_visit *applied_host_at(struct request *request, siz
 bool applied_has_host(struct request *request) {
     for (size_t i = 0; i < APPLIED_NAMED_VISITS; i++) {
         const struct follower_visit *visit = applied_host_at(request, i);
-        if (visit != NULL && visit->obeys && !applied_is_silent(request->http, visit)) return true;
+        if (visit != NULL && !applied_is_silent(request->http, visit)) return true;
     }
     return false;
 }
@@ -40,7 +40,6 @@ bool applied_has_host(struct request *request) {
 /* Of its list, a host needs only that it is not from the future of a lost history. */
 static enum applied_state applied_judge(struct http *http, const struct own_topic *topic,
                                         const struct follower_visit *visit) {
-    if (!visit->obeys) return APPLIED_OLDER;
     bool has_word = topic->freeing_passes == 0 && visit->applied_position >= topic->freed_position &&
                     visit->applied_position <= topic->shown && visit->applied_overrides >= topic->freed_overrides &&
                     visit->applied_overrides <= own_overrides_position(&topic->overrides);
@@ -52,7 +51,7 @@ static enum applied_state applied_judge(struct http *http, const struct own_topi
 }
 
 void applied_put_missing(struct text *text, struct request *request, bool is_blocked) {
-    static const char *const names[] = {"silent", "silent", NULL, "keeps", "older", "behind"};
+    static const char *const names[] = {"silent", "silent", NULL, "keeps", "behind"};
     struct http *http = request->http;
     const struct own_topic *topic = own_lists_find(&http->hosts.fleet.own, slice_of_text(request->topic));
     const struct token_table *table = caller_table(http);

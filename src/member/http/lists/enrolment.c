@@ -51,8 +51,7 @@ static bool enrolment_take_host(const json_t *addresses, const json_t *sessions,
     uint8_t bytes[sizeof body->machine] = {0};
     body->declares = addresses != NULL;
     body->names_machine = machine != NULL;
-    body->wish = (struct allow_wish){
-        .texts = body->addresses, .sessions = json_array_size(sessions), .is_whole = sessions == NULL};
+    body->wish = (struct allow_wish){.texts = body->addresses, .sessions = json_array_size(sessions)};
     if (machine != NULL && machine[0] != '\0' &&
         bytes_from_hex(slice_of_text(machine), bytes, sizeof bytes) != STATUS_OK)
         return false;
@@ -247,7 +246,6 @@ void enrolment_handle_check_in(struct request *request) {
             request, STATUS_BAD_FORMAT,
             "the body must be an object, which may have addresses, sessions, machine, trouble and observes");
     } else {
-        body.wish.is_whole = false;
         enrolment_check_in(request, &token, &body, trouble, observes != 0);
     }
     json_decref(body.json);

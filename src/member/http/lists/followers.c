@@ -5,7 +5,6 @@
 
 #include "api/render.h"
 #include "base/check.h"
-#include "base/rules.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
 #include "http/lists/applied.h"
@@ -59,15 +58,6 @@ static struct follower_name followers_name_of(const struct request *request) {
     memcpy(name.token, request->caller.name, strlen(request->caller.name));
     (void)caller_spell_address(request, name.address);
     return name;
-}
-
-/* NULL if it is not known. */
-static struct follower_visit *followers_find(const struct request *request) {
-    const struct follower_name name = followers_name_of(request);
-    struct follower_visit **set = followers_set_of(http_followers(request->http), &name);
-    for (size_t i = 0; i < FOLLOWERS_SET_SLOTS; i++)
-        if (set[i] != NULL && memcmp(&set[i]->name, &name, sizeof name) == 0) return set[i];
-    return NULL;
 }
 
 static struct follower_visit *followers_visit_of(const struct request *request) {
@@ -125,14 +115,11 @@ void followers_note(const struct request *request) {
         followers_stalled_since(visit, visit->list_stalled_us, has_moved, followers_lacks_list(request->http, visit));
 }
 
-/* A reader of version 1 does not name its height here, so its request alone makes no visit. */
-void followers_note_own(const struct request *request, bool says_what_it_holds) {
-    struct follower_visit *visit = request->own.is_second ? followers_visit_of(request) : followers_find(request);
-    if (visit == NULL) return;
+void followers_note_own(const struct request *request) {
+    struct follower_visit *visit = followers_visit_of(request);
     bool has_moved =
         visit->own_position != request->delta.since || visit->overrides_position != request->own.overrides_since;
     visit->is_host = true;
-    visit->obeys = request->own.is_second && says_what_it_holds;
     visit->own_position = request->delta.since;
     visit->overrides_position = request->own.overrides_since;
     visit->own_mono_us = http_now(request->http).mono_us;
@@ -141,8 +128,8 @@ void followers_note_own(const struct request *request, bool says_what_it_holds) 
     benefit_add(&request->http->hosts.fleet.benefit, slice_of_text(request->topic), BENEFIT_DROPPED,
                 drop_counter_advance(&visit->drops, visit->progress.dropped_packets), visit->last_us / 1000000);
     visit->height = num_max_u64(visit->height, visit->progress.height);
-    visit->own_stalled_us = followers_stalled_since(visit, visit->own_stalled_us, has_moved,
-                                                    visit->obeys && followers_lacks_own(request->http, visit));
+    visit->own_stalled_us =
+        followers_stalled_since(visit, visit->own_stalled_us, has_moved, followers_lacks_own(request->http, visit));
 }
 
 void followers_forget(struct followers *followers, const char *token) {
@@ -174,20 +161,16 @@ static bool followers_is_host(const struct follower_visit *visit) {
     return visit->is_host && visit->own_mono_us + FOLLOWERS_SILENT_US >= visit->last_mono_us;
 }
 
-static bool followers_obeys(const struct follower_visit *visit) { return followers_is_host(visit) && visit->obeys; }
-
 /* A host's word is the newer one, since it breaks a waiting request off for news. */
 const char *followers_trouble(const struct follower_visit *visit) {
-    if (followers_is_host(visit) && !visit->obeys)
-        return "it may block what you have freed, as releases before " OLDEST_PEER_RELEASE " do; upgrade it";
-    if (followers_obeys(visit) && visit->progress.trouble[0] != '\0') return visit->progress.trouble;
+    if (followers_is_host(visit) && visit->progress.trouble[0] != '\0') return visit->progress.trouble;
     return visit->unapplied[0] != '\0' ? visit->unapplied : NULL;
 }
 
 static enum follower_state followers_state_of(struct http *http, const struct follower_visit *visit) {
     if (http_now(http).mono_us - visit->last_mono_us > FOLLOWERS_SILENT_US) return FOLLOWER_SILENT;
     bool lacks = visit->unapplied[0] != '\0' || followers_lacks_list(http, visit) ||
-                 (followers_obeys(visit) && followers_lacks_own(http, visit));
+                 (followers_is_host(visit) && followers_lacks_own(http, visit));
     return lacks ? FOLLOWER_BEHIND : FOLLOWER_CURRENT;
 }
 
@@ -205,7 +188,7 @@ bool followers_is_stuck(struct http *http, const struct follower_visit *visit) {
     return (visit->list_stalled_us > 0 && visit->list_mono_us >= visit->list_stalled_us + FOLLOWERS_STUCK_US &&
             followers_lacks_list(http, visit)) ||
            (visit->own_stalled_us > 0 && visit->own_mono_us >= visit->own_stalled_us + FOLLOWERS_STUCK_US &&
-            followers_obeys(visit));
+            followers_is_host(visit));
 }
 
 static void followers_look_at_failing(struct http *http, const struct token_table *table,
@@ -275,8 +258,7 @@ static void followers_put_one(struct text *text, struct http *http, const struct
     render_word(text, "state", followers_state_name(http, visit));
     render_word(text, "first_visit", rfc3339_put(visit->first_us, RFC3339_SECONDS, time));
     render_word(text, "last_visit", rfc3339_put(visit->last_us, RFC3339_SECONDS, time));
-    if (followers_is_host(visit)) text_format(text, ", \"obeys\": %s", visit->obeys ? "true" : "false");
-    if (followers_obeys(visit))
+    if (followers_is_host(visit))
         text_format(text, ", \"applied\": %s, \"dropped_packets\": %" PRIu64,
                     visit->progress.is_applied ? "true" : "false", text_readable(visit->progress.dropped_packets));
     applied_put_kept(text, visit);

@@ -27,10 +27,10 @@ struct followers {
 void followers_note(const struct request *request);
 void followers_keep_trouble(char ret_trouble[FOLLOWER_TROUBLE_BYTES], const char *text);
 struct followers_health followers_look(struct http *http);
-void followers_note_own(const struct request *request, bool says_what_it_holds);
+void followers_note_own(const struct request *request);
 /* For a host that is retired or replaced. */
 void followers_forget(struct followers *followers, const char *token);
-/* What it says, or that it must be upgraded; NULL: nothing. */
+/* What it says; NULL: nothing. */
 const char *followers_trouble(const struct follower_visit *visit);
 const char *followers_state_name(struct http *http, const struct follower_visit *visit);
 bool followers_is_stuck(struct http *http, const struct follower_visit *visit);

@@ -97,7 +97,8 @@ void own_lists_handle(struct request *request) {
     const char *held = head_value(request, OVERRIDES_HELD_HEADER);
     const bool has_held =
         held != NULL && overrides_held_read(slice_of_text(held), &request->own_wanted.progress.held) == STATUS_OK;
-    if (!request->is_waiting) followers_note_own(request, has_held);
+    /* Only a reader that takes the overrides, and says what it holds, counts as a host. */
+    if (!request->is_waiting && request->own.is_second && has_held) followers_note_own(request);
     if (!request->is_waiting) (void)http_clock_hear(request);
     struct own_topic *topic = own_lists_open(request);
     struct own_update update =

@@ -131,7 +131,6 @@ static enum status head_read_query(struct request *request, struct refusal *ret_
     return query.status;
 }
 
-/* It is no argument, because a member refuses an argument that it does not know, and a client must work with those of 0.9.0. */
 static enum status head_read_patience(struct request *request, struct refusal *ret_refusal) {
     const char *text = head_value(request, "Credimus-Wait");
     if (text == NULL) return STATUS_OK;
