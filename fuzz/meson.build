@@ -64,6 +64,7 @@ fuzz_targets = {
     'dependencies': [replica_dep, ledger_dep],
     'link_args': ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign']},
   'fuzz_short_path': {'sources': [], 'dependencies': [import_dep]},
+  'fuzz_kept_votes': {'sources': [], 'dependencies': [import_dep]},
   'fuzz_sample': {'sources': [], 'dependencies': [import_dep]},
   'fuzz_snapshot': {'sources': [], 'dependencies': [machine_dep]},
   'fuzz_snapshot_file': {'sources': [], 'dependencies': [wire_dep]},

@@ -68,8 +68,9 @@ cmd_library_sources = files(
   # Decide a batch of cases by a checked sample.
   'spot/spot_check.c', 'spot/spot_options.c', 'spot/spot_session.c',
   'spot/parent/spot_backup.c', 'spot/parent/spot_image.c', 'spot/parent/spot_parent.c', 'spot/parent/spot_server.c',
+  'spot/parent/spot_store.c',
   'spot/votes/spot_votes.c',
-  'spot/draw/spot_draw.c', 'spot/draw/spot_earlier.c', 'spot/draw/spot_sheet.c',
+  'spot/draw/spot_draw.c', 'spot/draw/spot_earlier.c', 'spot/draw/spot_kept.c', 'spot/draw/spot_sheet.c',
   'spot/answers/spot_answers.c', 'spot/answers/spot_lacking.c',
   'spot/group/lapse.c', 'spot/group/spot_group.c', 'spot/group/spot_member.c',
   'spot/table/spot_match.c', 'spot/table/spot_reviews.c', 'spot/table/spot_table.c', 'spot/table/spot_typed.c',

@@ -33,6 +33,7 @@ foreach name, arguments : {
   'late': [],
   'layouts': [],
   'answers': [],
+  'kept_votes': [],
   'late_ballots': [],
   'group_check': [],
   'check_effects': [],

@@ -236,7 +236,7 @@ class EarlierSamples(Files):
         self.write("a", [("id", "annotator", "annotation_id", "pet"), *rows])
         self.gives(table, "a --column ignore=3", "0.7.0")
         self.write("a", [("id", "annotator", "annotation_id", "pet"), *rows[1:]])
-        self.refuses("spot-check a --sample sample --one-in 5", "Give the same files as for the draw$")
+        self.refuses("spot-check a --sample sample --one-in 5", "File 1 of the draw had other bytes than a$")
         self.write("a", [("id", "annotator", "annotation_id", "pet"), *rows[1:]], "xlsx")
         self.refuses("spot-check a --sample sample --one-in 5", "only that release gives its table")
 

@@ -29,7 +29,7 @@ static void spot_keep_note(void *context, char *sentence) {
 static void spot_begin(struct spot_job *job) {
     struct spot_session *session = &job->session;
     *job = (struct spot_job){
-        .session = {.warnings = json_array()},
+        .session = {.fingerprints = json_object(), .warnings = json_array()},
         .votes = {.session = session},
         .sample = {session, .votes = &job->votes},
         .answers = {session, &job->votes, .sample = &job->sample},
@@ -53,8 +53,8 @@ static void spot_free(struct spot_job *job) {
     spot_unload_votes(&job->votes);
     certified_check_free(job->group.certified);
     client_close(job->session.run.importer.client);
-    json_t *const held[] = {job->session.warnings, job->session.notes.json, job->votes.names.json,
-                            job->group.json,       job->table.written,      job->group.remarks.json};
+    json_t *const held[] = {job->session.warnings, job->session.notes.json, job->votes.names.json,    job->group.json,
+                            job->table.written,    job->group.remarks.json, job->session.fingerprints};
     for (size_t i = 0; i < sizeof held / sizeof(json_t *); i++) json_decref(held[i]);
 }
 
@@ -96,7 +96,8 @@ static int spot_take_steps(struct spot_job *job) {
     const bool is_dry = layout_options_is_dry(session->run.invocation);
     const enum status status = is_dry ? spot_take_files(job, true) : spot_compute(job);
     spot_show_progress(session, 0, 0);
-    int code = layout_options_finish(&session->run, status);
+    int code = status == STATUS_OK ? spot_save_votes(&job->sample) : COMMAND_DONE;
+    if (code == COMMAND_DONE) code = layout_options_finish(&session->run, status);
     session->keeps_notes = false;
     if (code != COMMAND_DONE || is_dry) return code;
     if (spot_has_page(session)) code = spot_serve_page(&job->answers, &job->table, &job->outputs);

@@ -16,7 +16,8 @@ struct spot_session {
     void (*print_note)(void *context, char *sentence);
     struct spot_texts notes; /* on how the files were read */
     bool keeps_notes;
-    uint64_t rules_met; /* the guide's columns that some file has had */
+    uint64_t rules_met;   /* the guide's columns that some file has had */
+    json_t *fingerprints; /* of the members' files, as in the importer */
     struct spot_paths paths;
     json_t *warnings;
     char why[SPOT_WHY_BYTES]; /* a file was not written, or the page's call was refused */

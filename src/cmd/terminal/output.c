@@ -114,14 +114,19 @@ static int output_find_stream(const char *path, const struct stat *about) {
     return -1;
 }
 
-/* A terminal, a pipe or /dev/stdout is written directly, not replaced. */
+bool output_is_stream(const char *path) {
+    struct stat about;
+    if (stat(path, &about) != 0) return false;
+    return S_ISREG(about.st_mode) ? output_find_stream(path, &about) >= 0 : !S_ISDIR(about.st_mode);
+}
+
 static int output_open(struct output_file *output) {
     struct stat about, link;
     if (output_check_name(output->invocation, output->path) != COMMAND_DONE) return COMMAND_USAGE;
     output->marking = output_marking;
     bool exists = stat(output->path, &about) == 0;
     const int stream = exists && S_ISREG(about.st_mode) ? output_find_stream(output->path, &about) : -1;
-    if (stream >= 0 || (exists && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode))) {
+    if (output_is_stream(output->path)) {
         output->file =
             stream >= 0 ? fcntl(stream, F_DUPFD_CLOEXEC, 0) : open(output->path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
         return output->file >= 0 ? COMMAND_DONE : output_refuse(output, "can't be written");

@@ -26,7 +26,10 @@ void output_sweep(const char *path);
 /* Refuses the name of a workbook, under which nobody would expect the text that all outputs are. Every write does this too. */
 int output_check_name(const struct invocation *invocation, const char *path);
 
-/* The same in pieces. Nothing is created before the first one, and an interruption leaves nothing behind. */
+/* Whether a write goes directly to a terminal, a pipe or /dev/stdout, and makes no file. */
+bool output_is_stream(const char *path);
+
+/* As output_write, in pieces. Nothing is created before the first one, and an interruption leaves nothing behind. */
 enum { OUTPUT_SIGNALS = 3 };
 struct output_file {
     const struct invocation *invocation;

@@ -41,6 +41,7 @@ struct importer {
     /* For a draft of layouts; both may be NULL. The sheet to read, and an array that gets those of a workbook which has several. */
     const char *sheet;
     json_t *sheets;
+    json_t *fingerprints; /* may be NULL; an object that gets the size and the CRC-32 of each place that is loaded */
     bool has_read_workbook; /* of votes or answers */
     /* An earlier release's sample has its subjects as that release has spelled the cells of workbooks. */
     enum reading_release stored_cells;

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <zlib.h>
 
 #include "base/check.h"
 #include "base/num.h"
@@ -63,6 +64,33 @@ static int input_drain(int descriptor, struct input *input) {
         if (bytes > 0) input->bytes += (size_t)bytes;
     }
     return EFBIG;
+}
+
+struct input_sums {
+    struct slice text;
+    uLong of[TOKENS_BYTES_MAX / INPUT_PIECE_BYTES + 1];
+};
+
+static size_t input_piece_bytes(struct slice text, size_t index) {
+    return num_min_size(INPUT_PIECE_BYTES, text.bytes - index * INPUT_PIECE_BYTES);
+}
+
+static void input_sum_piece(void *context, size_t index) {
+    struct input_sums *sums = context;
+    sums->of[index] = crc32_z(0, sums->text.data + index * INPUT_PIECE_BYTES, input_piece_bytes(sums->text, index));
+}
+
+/* It shows a change, not a forgery. */
+static void input_note_fingerprint(struct importer *importer, const char *place, const struct input *input) {
+    if (importer->fingerprints == NULL) return;
+    struct input_sums sums = {.text = slice_of(input->text, input->bytes)};
+    const size_t count = (input->bytes + INPUT_PIECE_BYTES - 1) / INPUT_PIECE_BYTES;
+    uLong sum = 0;
+    CHECK(input->bytes <= TOKENS_BYTES_MAX);
+    cores_run(count, input_sum_piece, &sums);
+    for (size_t i = 0; i < count; i++) sum = crc32_combine(sum, sums.of[i], (z_off_t)input_piece_bytes(sums.text, i));
+    MUST(json_object_set_new_nocheck(importer->fingerprints, place,
+                                     json_pack("[II]", (json_int_t)input->bytes, (json_int_t)sum)));
 }
 
 /* Takes the one sheet that the pinned layouts name, or else the only filled one. Sets the input's size to that of the new text. */
@@ -124,6 +152,7 @@ static enum status input_read(struct importer *importer, const char *path, struc
     if (error != 0)
         return importer_fail(importer, error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, "%s: %s", input->name,
                              strerror(error));
+    input_note_fingerprint(importer, path, input);
     char *sheet = NULL;
     enum status status =
         importer->reads_workbooks ? input_read_workbook(importer, input, &sheet, &blame) : STATUS_NOT_FOUND;
@@ -158,6 +187,7 @@ static enum status input_download(struct importer *importer, const char *url, st
                              strstr(failure.why, "--") != NULL ? ", with `credimus feed --list URL`" : "");
     input->text = page.text;
     input->bytes = page.bytes;
+    input_note_fingerprint(importer, url, input);
     return STATUS_OK;
 }
 

@@ -44,7 +44,7 @@ static const char *spot_find_newest(const struct invocation *invocation) {
     return found;
 }
 
-static enum status spot_draw(struct spot_sample *sample) {
+enum status spot_draw(struct spot_sample *sample) {
     struct importer *importer = &sample->session->run.importer;
     const struct credimus_stamp *stamp = &sample->sheet.stamp;
     const size_t bytes = draw_crowd_size(&sample->votes->all, sample->votes->crowd, stamp->size);
@@ -119,9 +119,13 @@ static enum status spot_check_reach(struct spot_sample *sample, bool is_advised)
  * older than the doubts, and keeps its table whatever they say of its answers too. */
 static enum status spot_read_votes(const struct spot_sample *sample, struct spot_votes *votes,
                                    struct input *ret_certificate) {
-    const struct layouts *layouts = sample->session->run.importer.layouts;
+    struct importer *importer = &sample->session->run.importer;
+    const struct layouts *layouts = importer->layouts;
+    if (spot_keeps_votes(sample) || (sample->sheet.count > 0 && !spot_can_read_again(sample)))
+        importer->fingerprints = sample->session->fingerprints;
     proposal_waive_doubts(layouts->proposal, sample->sheet.count > 0);
     const enum status status = spot_load_votes(votes, ret_certificate);
+    importer->fingerprints = NULL;
     proposal_waive_doubts(layouts->proposal, sample->sheet.count > 0 && sample->sheet.terms.one_in == 0 &&
                                                  ret_certificate->text == NULL);
     return status;
@@ -129,18 +133,31 @@ static enum status spot_read_votes(const struct spot_sample *sample, struct spot
 
 enum status spot_draw_from_files(struct spot_sample *sample, struct spot_votes *votes,
                                  struct input *ret_certificate) {
+    sample->session->keeps_notes = true;
+    TRY(spot_read_votes(sample, votes, ret_certificate));
+    return ret_certificate->text != NULL ? STATUS_OK : spot_draw_from_votes(sample);
+}
+
+void spot_forget_votes(struct spot_sample *sample, struct spot_votes *votes) {
+    spot_unload_votes(votes);
+    free(sample->draw);
+    sample->draw = NULL;
+    sample->stamp[0] = '\0';
+    (void)json_array_clear(sample->session->notes.json);
+    (void)json_array_clear(sample->session->warnings);
+    layouts_forget(sample->session->run.importer.layouts);
+}
+
+enum status spot_draw_from_votes(struct spot_sample *sample) {
     const struct invocation *invocation = sample->session->run.invocation;
     struct credimus_stamp *stamp = &sample->sheet.stamp;
     const bool is_advised = stamp->size == 0;
-    sample->session->keeps_notes = true;
-    TRY(spot_read_votes(sample, votes, ret_certificate));
-    if (ret_certificate->text != NULL) return STATUS_OK;
     spot_show_progress(sample->session, 0, 2);
     if (is_advised || spot_only_draws(invocation) || spot_has_page(sample->session))
         sample->outlook = draw_foresee(&sample->votes->all, sample->votes->crowd, stamp->witnesses);
     if (is_advised) TRY(spot_advise_size(sample, sample->outlook.cases, &stamp->size));
     if (stamp->members == 0) stamp->withholds = true; /* a new draw */
-    TRY(spot_draw(sample));
+    TRY(spot_keeps_votes(sample) ? spot_draw_and_send(sample) : spot_draw(sample));
     if (option_given(invocation, SPOT_SEED))
         spot_texts_add(&sample->session->notes,
                        json_string("The draw's seed was chosen with --seed, and not at random."));

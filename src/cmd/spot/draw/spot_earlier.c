@@ -5,28 +5,17 @@
 
 #include "cmd/spot/draw/spot_draw.h"
 #include "import/jury/known.h"
-#include "reader/layout/layouts.h"
 
 static bool spot_is_plain_file(const char *place) {
     struct stat about;
     return strcmp(place, "-") != 0 && stat(place, &about) == 0 && S_ISREG(about.st_mode);
 }
 
-static bool spot_can_read_again(const struct spot_sample *sample) {
+bool spot_can_read_again(const struct spot_sample *sample) {
     const struct invocation *invocation = sample->session->run.invocation;
     for (uint32_t i = 0; i < invocation->arguments_count; i++)
         if (!spot_is_plain_file(invocation->arguments[i])) return false;
     return true;
-}
-
-static void spot_forget_votes(struct spot_sample *sample, struct spot_votes *votes) {
-    spot_unload_votes(votes);
-    free(sample->draw);
-    sample->draw = NULL;
-    sample->stamp[0] = '\0';
-    (void)json_array_clear(sample->session->notes.json);
-    (void)json_array_clear(sample->session->warnings);
-    layouts_forget(sample->session->run.importer.layouts);
 }
 
 /* Whether the sample's stamp fits that release's reading. */
@@ -63,14 +52,12 @@ static enum status spot_add_way_back(struct importer *importer, enum status stat
     return status;
 }
 
-enum status spot_draw_as_drawn(struct spot_sample *sample, struct spot_votes *votes, struct input *ret_certificate) {
+/* Returns the refusal `status`, unless a reading fits. */
+static enum status spot_draw_as_earlier(struct spot_sample *sample, struct spot_votes *votes, enum status status,
+                                        struct input *ret_certificate) {
     static const char *const names[RELEASES_COUNT] = {
         [RELEASE_0_9] = "0.9.0", [RELEASE_0_8] = "0.8.0", [RELEASE_0_7] = "0.7.0"};
     struct importer *importer = &sample->session->run.importer;
-    enum status status = spot_draw_from_files(sample, votes, ret_certificate);
-    if (status == STATUS_OK || sample->stamp[0] != '\0' || sample->sheet.count == 0 ||
-        sample->votes->minutes.predictions != NULL)
-        return status;
     if (!spot_can_read_again(sample))
         return spot_add_way_back(importer, status, "give plain files, so that its reading can be tried");
     enum reading_release release = RELEASE_0_9;
@@ -91,5 +78,22 @@ enum status spot_draw_as_drawn(struct spot_sample *sample, struct spot_votes *vo
         sample->session->warnings,
         "the members' files are read as in %s, since %s was drawn so. The bound holds, but that reading has faults: see the changelog, and draw the next sample anew",
         names[release], sample->input.name);
+    return status;
+}
+
+/* Today's reading goes first. If it fits, it has the very votes that were kept, and answers can be held against the members' files. */
+enum status spot_draw_as_drawn(struct spot_sample *sample, struct spot_votes *votes, struct input *ret_certificate) {
+    char *error = sample->session->run.importer.error.text;
+    struct text why = {0};
+    const enum status refusal = spot_draw_from_files(sample, votes, ret_certificate);
+    if (refusal == STATUS_OK || sample->stamp[0] != '\0' || sample->sheet.count == 0 ||
+        sample->votes->minutes.predictions != NULL)
+        return refusal;
+    enum status status = spot_draw_from_kept(sample, votes, &why);
+    if (status == STATUS_NOT_FOUND) status = spot_draw_as_earlier(sample, votes, refusal, ret_certificate);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND && sample->stamp[0] == '\0' && why.bytes > 0)
+        (void)snprintf(error + strlen(error), IMPORT_SENTENCE_BYTES - strlen(error), ". %.*s", (int)why.bytes,
+                       why.data);
+    text_free(&why);
     return status;
 }

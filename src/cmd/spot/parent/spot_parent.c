@@ -12,6 +12,7 @@
 #include "cmd/confined/broker.h"
 #include "cmd/confined/forwarded.h"
 #include "cmd/import/layout_options.h"
+#include "cmd/spot/parent/spot_store.h"
 #include "cmd/spot/spot_options.h"
 #include "cmd/terminal/output.h"
 #include "home/interrupt.h"
@@ -20,7 +21,16 @@
 #include "text/text.h"
 
 /* A frame of CONFINED_SPOT_CHECK has one of these, a byte for the file or the kind of reply, and the body. */
-enum { SPOT_ASK_WRITE, SPOT_ASK_JUDGE, SPOT_ASK_NEXT, SPOT_ASK_REPLY, SPOT_ASK_PROBE };
+enum {
+    SPOT_ASK_WRITE,
+    SPOT_ASK_JUDGE,
+    SPOT_ASK_NEXT,
+    SPOT_ASK_REPLY,
+    SPOT_ASK_PROBE,
+    SPOT_ASK_PUT_VOTES,
+    SPOT_ASK_SAVE_VOTES,
+    SPOT_ASK_OPEN_VOTES
+};
 enum { SPOT_ROUTES_MAX = 8, SPOT_PATTERN_BYTES = 160 };
 
 struct spot_parent {
@@ -31,6 +41,7 @@ struct spot_parent {
     struct spot_paths paths;
     struct stat seen[SPOT_FILES];
     bool is_backed_up[SPOT_FILE_SAMPLE]; /* or it needs no copy */
+    struct spot_store store;
     struct spot_server *server;
     bool has_announced;
     int lock;
@@ -91,6 +102,28 @@ void spot_parent_probe(const char *const *paths, uint32_t count, bool *ret_is_sh
     const struct channel_frame answer = confined_hear();
     for (uint32_t i = 0; i < count; i++) ret_is_shown[i] = i < answer.bytes && answer.data[i] != 0;
     free(answer.data);
+}
+
+void spot_parent_put_votes(struct slice piece) { spot_parent_tell(SPOT_ASK_PUT_VOTES, 0, piece); }
+
+static int spot_parent_ask_of_votes(uint8_t what, const uint8_t *digest, int *ret_file) {
+    spot_parent_tell(what, 0, slice_of(digest, SPOT_STORE_KEY_BYTES));
+    const struct channel_frame answer = confined_hear();
+    const int code = (uint8_t)answer.data[0];
+    *ret_file = answer.file;
+    free(answer.data);
+    return code;
+}
+
+int spot_parent_save_votes(const uint8_t *digest) {
+    int none;
+    return spot_parent_ask_of_votes(SPOT_ASK_SAVE_VOTES, digest, &none);
+}
+
+int spot_parent_open_votes(const uint8_t *digest) {
+    int file;
+    const int error = spot_parent_ask_of_votes(SPOT_ASK_OPEN_VOTES, digest, &file);
+    return error != 0 ? -error : file;
 }
 
 /* The parent's side. */
@@ -157,6 +190,19 @@ static void spot_parent_try_images(const struct spot_parent *parent, const struc
     (void)confined_answer(channel, slice_of(NULL, 0), slice_of(is_shown, count), -1);
 }
 
+static bool spot_parent_serve_votes(struct spot_parent *parent, const struct channel *channel, uint8_t what,
+                                    struct slice body) {
+    if (parent->serve_member != NULL) return false;
+    if (what == SPOT_ASK_PUT_VOTES) return spot_store_put(&parent->store, body);
+    if (body.bytes != SPOT_STORE_KEY_BYTES) return false;
+    const bool saves = what == SPOT_ASK_SAVE_VOTES;
+    const int file = saves ? -1 : spot_store_open(parent->broker.job.invocation, body.data);
+    const uint8_t code = (uint8_t)(saves ? spot_store_end(&parent->store, body.data) : file < 0 ? -file : 0);
+    (void)confined_answer(channel, slice_of(&code, 1), slice_of(NULL, 0), file < 0 ? -1 : file);
+    if (file >= 0) (void)close(file);
+    return true;
+}
+
 static bool spot_parent_serve(void *context, const struct channel *channel, const struct channel_frame *frame) {
     struct spot_parent *parent = context;
     if (frame->kind != CONFINED_SPOT_CHECK)
@@ -165,6 +211,8 @@ static bool spot_parent_serve(void *context, const struct channel *channel, cons
     if (frame->bytes < 2) return false;
     const uint8_t what = (uint8_t)frame->data[0], which = (uint8_t)frame->data[1];
     const struct slice body = slice_of(frame->data + 2, frame->bytes - 2);
+    if (what >= SPOT_ASK_PUT_VOTES && what <= SPOT_ASK_OPEN_VOTES)
+        return spot_parent_serve_votes(parent, channel, what, body);
     if (what == SPOT_ASK_WRITE && which < SPOT_FILE_LOCK && parent->paths.of[which] != NULL) {
         const uint8_t code = (uint8_t)spot_parent_replace(parent, which, body);
         (void)confined_answer(channel, slice_of(&code, 1), slice_of_text(command_last_error()), -1);
@@ -280,7 +328,9 @@ int spot_parent_run(const struct invocation *invocation, int (*work)(const struc
     if (code == COMMAND_DONE && !confined_is_child() && option_given(invocation, SPOT_WEB) &&
         !layout_options_is_dry(invocation))
         code = spot_parent_listen(&parent);
+    if (!confined_is_child()) spot_store_begin(invocation, &parent.paths, &parent.store);
     if (code == COMMAND_DONE) code = has_member ? broker_run(&parent.broker, work) : confined_run(job, work);
+    (void)spot_store_end(&parent.store, NULL);
     spot_server_close(parent.server);
     if (parent.lock >= 0) {
         const char *path = parent.paths.of[SPOT_FILE_LOCK];

@@ -18,6 +18,10 @@ int spot_parent_run(const struct invocation *invocation, int (*work)(const struc
 enum { SPOT_WHY_BYTES = 1024 };
 /* As output_write: the file is durable on success. `ret_why` gets the error that the parent has printed. */
 int spot_parent_write(enum spot_file file, struct slice bytes, char ret_why[SPOT_WHY_BYTES]);
+/* As spot_store_put, spot_store_end and spot_store_open, for the digest in a stamp. */
+void spot_parent_put_votes(struct slice piece);
+int spot_parent_save_votes(const uint8_t *digest);
+int spot_parent_open_votes(const uint8_t *digest);
 /* As spot_backup_judge. */
 enum spot_mark spot_parent_judge(enum spot_file file);
 /* As spot_server_next, for the caller to free; NULL at the end. */

@@ -60,6 +60,12 @@ static json_t *spot_name_member(const struct spot_votes *votes, uint32_t m) {
                                                     : command_json_text(invocation->arguments[m]);
 }
 
+void spot_adopt_votes(struct spot_votes *votes) {
+    spot_gather_votes(votes);
+    for (uint32_t m = 0; m < votes->all.members_count; m++) spot_texts_add(&votes->names, spot_name_member(votes, m));
+    votes->session->rules_met = votes->predictions.rules_met;
+}
+
 enum status spot_load_votes(struct spot_votes *votes, struct input *ret_certificate) {
     const struct invocation *invocation = votes->session->run.invocation;
     struct importer *importer = &votes->session->run.importer;
@@ -92,9 +98,7 @@ enum status spot_load_votes(struct spot_votes *votes, struct input *ret_certific
             votes->predictions.crowded);
     if (layout_options_is_dry(invocation) && option_given(invocation, SPOT_ANSWERS))
         return checked_try_file(importer, option_text(invocation, SPOT_ANSWERS, NULL), &votes->predictions);
-    spot_gather_votes(votes);
-    for (uint32_t m = 0; m < votes->all.members_count; m++) spot_texts_add(&votes->names, spot_name_member(votes, m));
-    votes->session->rules_met = votes->predictions.rules_met;
+    spot_adopt_votes(votes);
     return option_given(invocation, SPOT_ANSWERS) ? STATUS_OK
                                                   : input_check_rules(importer, votes->predictions.rules_met);
 }
@@ -106,6 +110,7 @@ void spot_unload_votes(struct spot_votes *votes) {
     votes->predictions = (struct predictions){0};
     votes->subjects = NULL;
     votes->offsets = NULL;
+    votes->crowd = NULL;
     memset(votes->members, 0, sizeof votes->members);
     (void)json_array_clear(votes->names.json);
 }

@@ -34,6 +34,8 @@ static inline const char *spot_word(const struct spot_votes *votes, int8_t answe
 
 /* A group's certified check has a sample and answers too. Such a file is only handed back, for the caller to free. */
 enum status spot_load_votes(struct spot_votes *votes, struct input *ret_certificate) MUST_USE;
+/* Its last part: for predictions that are filled already. */
+void spot_adopt_votes(struct spot_votes *votes);
 /* Frees what was read from models' files, so that they can be read again. */
 void spot_unload_votes(struct spot_votes *votes);
 

@@ -67,7 +67,8 @@ struct guide_rules {
 /* From SCALE_PROBABILITIES on, and then NULL. */
 extern const char *const score_scale_names[];
 
-/* Whose guesses are made. A stored sample is bound to the votes as the release that drew it has read them. */
+/* Whose guesses are made. A stored sample is bound to the votes as the release that drew it has read them. This gets no
+ * further value: since 0.11.0 a draw keeps its votes (import/jury/kept_votes.h). Samples of 0.10.0 rest on RELEASE_LATEST. */
 enum reading_release { RELEASE_LATEST, RELEASE_0_9, RELEASE_0_8, RELEASE_0_7, RELEASES_COUNT };
 
 /* Texts are borrowed. */
