@@ -243,12 +243,13 @@ static void plain_check_backing(struct track_oracle *oracle, const struct machin
     const struct roster *roster = machine_roster(machine);
     uint32_t voters = 0, strangers = 0;
     for (uint32_t m = 0; m < roster->members; m++) {
-        if (one->votes[m] != answer || !plain_is_among(machine, &oracle->terms.track.checkers, m)) continue;
+        const bool backs = answer == TRACK_UNKNOWN ? one->votes[m] != TRACK_NONE : one->votes[m] == answer;
+        if (!backs || !plain_is_among(machine, &oracle->terms.track.checkers, m)) continue;
         voters++;
         strangers += !plain_trusts(oracle, slice_of_text(roster->names[m]));
     }
     if (voters <= plain_minority(machine) && strangers > 0)
-        oracle->difference = "an answer that liars alone could have made";
+        oracle->difference = "an answer that liars alone could have made or undone";
 }
 
 static void plain_vote(struct track_oracle *oracle, const struct machine *machine, uint32_t member,
@@ -273,14 +274,15 @@ static void plain_vote(struct track_oracle *oracle, const struct machine *machin
     one->is_drawn = true;
     uint32_t answer = plain_leader(oracle, machine, one, &most);
     if (answer == TRACK_NONE || most < needed) {
-        const bool falls =
-            needed == 1 || most >= needed || (own == one->answer && plain_votes_for(oracle, machine, one, own) == 0);
+        const bool is_deserted = own == one->answer && plain_votes_for(oracle, machine, one, own) == 0 &&
+                                 checkers - plain_votes_for(oracle, machine, one, TRACK_NONE) >= needed;
+        const bool falls = needed == 1 || most >= needed || is_deserted;
         const bool is_lost =
             one->answer == TRACK_NONE ? most + plain_votes_for(oracle, machine, one, TRACK_NONE) < needed : falls;
         answer = is_lost ? TRACK_UNKNOWN : one->answer;
     }
     if (answer == one->answer) return;
-    if (answer != TRACK_UNKNOWN) plain_check_backing(oracle, machine, one, answer);
+    if (answer != TRACK_UNKNOWN || plain_has_answer(one)) plain_check_backing(oracle, machine, one, answer);
     oracle->tally.corrections += one->answer != TRACK_NONE;
     oracle->tally.late_answers += one->answer == TRACK_NONE && one->is_overdue;
     oracle->tally.outages += answer == TRACK_OUTAGE;

@@ -114,6 +114,13 @@ static void those_who_follow_a_lone_checker_cannot_answer_alone(void **state) {
     rig_agree(&rig, rig.proposal);
     assert_int_equal(rig_vote(&rig, 3, answered, 2, 1, true), STATUS_OK);
     assert_true(polls_answer(&rig, answered) == 0 && polls_answer(&rig, open) == TRACK_NONE);
+    /* Nor can one join the inherited answer, and take it along when it leaves. */
+    assert_int_equal(rig_vote(&rig, 3, answered, 1, 0, true), STATUS_OK);
+    terms->checkers = rig_names(&rig, 1 << 1 | 1 << 2 | 1 << 3);
+    terms->answers_needed = 0;
+    rig_agree(&rig, rig.proposal);
+    assert_int_equal(rig_vote(&rig, 3, answered, 1, TRUTH_UNKNOWN, true), STATUS_OK);
+    assert_int_equal(polls_answer(&rig, answered), 0);
     rig_end(&rig);
 }
 

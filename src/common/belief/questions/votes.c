@@ -52,7 +52,8 @@ static bool poll_has_vote_for(const struct poll *poll, uint32_t value) {
 }
 
 /* Without a winner, a question waits only while a value can still get enough votes. An answer stands until values with enough votes tie,
- * or its last vote is taken back. If it fell sooner, a liar could join each first honest vote and leave again, and so forfeit every stake. */
+ * or its last vote is taken back. If it fell sooner, a liar could join each first honest vote and leave again, and so forfeit every stake.
+ * An answer may rest on the votes of earlier checkers, so its last vote takes it along only once enough present ones have voted. */
 uint32_t poll_cast(struct poll *poll, uint32_t checker, uint32_t value, uint32_t answer) {
     const uint8_t before = poll->votes[checker];
     CHECK(member_set_has(&poll->checkers, checker) && vote_corrections(before) < TRUTH_CORRECTIONS_MAX);
@@ -60,6 +61,7 @@ uint32_t poll_cast(struct poll *poll, uint32_t checker, uint32_t value, uint32_t
     const struct poll_count count = poll_count(poll);
     if (poll_is_won(poll, count)) return count.leader;
     if (answer == TRACK_NONE) return count.most + count.silent < poll->needed ? TRACK_UNKNOWN : TRACK_NONE;
-    const bool is_deserted = vote_value(before) == answer && !poll_has_vote_for(poll, answer);
+    const bool is_deserted = vote_value(before) == answer && !poll_has_vote_for(poll, answer) &&
+                             member_set_count(&poll->checkers) - count.silent >= poll->needed;
     return count.most >= poll->needed || poll->needed == 1 || is_deserted ? TRACK_UNKNOWN : answer;
 }
