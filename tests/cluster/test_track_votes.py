@@ -6,7 +6,6 @@ usage: test_track_votes.py TOPIC_DRIVER
 
 import subprocess
 import sys
-import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -182,6 +181,36 @@ def check_warnings(cluster: Cluster) -> None:
     assert "the topic" not in warnings("m3")
 
 
+def send_file(member: Member, topic: str, rows: list[tuple[str, str]], *options: str) -> subprocess.Popen[str]:
+    path = Path(member.directory).parent / "answers.csv"
+    path.write_text("".join(f"{subject},{truth}\n" for subject, truth in [("subject", "truth"), *rows]))
+    command = [member.cluster.binary, "answer", member.directory, "--from", path, "--topic", topic, "--ack", "final"]
+    return subprocess.Popen([*command, *options], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+
+
+def check_slips(cluster: Cluster) -> None:
+    m0, m1, m2, m3 = cluster.members
+    propose(cluster, "slips", "--kind", "question", "--hypotheses", ",".join(NAMES))
+    seal(cluster, "slips", ["s0", "s1"])
+    for member in m3, m0:
+        vote(member, "slips", {"s0": rival_of("s0")})
+    assert [[one["subject"] for one in due(member, "slips")] for member in (m0, m1)] == [["s1"], ["s0", "s1"]]
+    for member in m1, m2:
+        sending = send_file(member, "slips", [("s0", truth_of("s0")), ("s1", NAMES[0]), ("s1", NAMES[1])], "--wait")
+        said = sending.communicate()[0]
+        assert sending.returncode == 1 and "1 answer accepted" in said and "answered twice" in said, said
+    cluster.settle()
+    assert read(m3, "slips", "s0")["answer"] != rival_of("s0") and len(due(m1, "slips")) == 1
+
+    some = subjects("w", 40)
+    seal(cluster, "slips", some[:3])
+    sending = send_file(m1, "slips", [(one, rival_of(one)) for one in some], "--wait")
+    cluster.wait_until(lambda: len(due(m1, "slips")) == 1, "the first answers are sent")
+    seal(cluster, "slips", some[3:])
+    said = sending.communicate()[0]
+    assert sending.returncode == 1 and "so none after the first" in said and len(due(m1, "slips")) > 30, said
+
+
 def check_long_file(cluster: Cluster) -> None:
     """It takes two requests, and the rows that were sealed first come last in it."""
     m0 = cluster.members[0]
@@ -189,9 +218,8 @@ def check_long_file(cluster: Cluster) -> None:
     for start in range(0, 10100, 2020):
         seal(cluster, "long", subjects("l", 10100)[start : start + 2020])
     sealed = [one["subject"] for one in due(m0, "long")]
-    with tempfile.NamedTemporaryFile("w", suffix=".csv") as file:
-        print("subject,truth", *(f"{one},{truth_of(one)}" for one in reversed(sealed)), sep="\n", file=file, flush=True)
-        cluster.run("answer", m0.directory, "--from", file.name, "--topic", "long", "--ack", "final")
+    sending = send_file(m0, "long", [(one, truth_of(one)) for one in reversed(sealed)])
+    assert "10100 answers accepted" in (said := sending.communicate()[0]), said
     assert [row["subject"] for row in listed(m0, "long", "limit=200")["answers"]] == sealed[:200]
     assert record(m0, "long")["answers"] == len(sealed) == 10100
 
@@ -203,4 +231,5 @@ with Cluster(4) as group:
     check_present(group)
     check_periods(group)
     check_warnings(group)
+    check_slips(group)
     check_long_file(group)

@@ -160,18 +160,27 @@ static void answer_print_totals(FILE *out, const json_t *outcome, bool is_dry_ru
     (void)fputs(is_dry_run ? "; nothing was sent\n" : "\n", out);
 }
 
+static bool answer_is_slip(long long calls, long long contradicted) {
+    return calls >= ANSWER_CALLS_MIN && 4 * contradicted >= 3 * calls;
+}
+
 /* A correction can't give back the credit that a swapped column has cost. Until they are sent, those verdicts wait, which is safe. */
-static enum status answer_hold_back_slip(struct answering *answering) {
-    if (answering->count < ANSWER_CALLS_MIN) return STATUS_OK;
+static enum status answer_hold_back_slip(struct answering *answering, const json_t *sent) {
+    long long calls = reply_whole(sent, "calls"), contradicted = reply_whole(sent, "contradicted");
+    if (!answer_is_slip(calls + (long long)answering->count, contradicted + (long long)answering->count))
+        return STATUS_OK;
     TRY(answering_try(answering));
-    const long long calls = reply_whole(answering->outcome, "calls"),
-                    contradicted = reply_whole(answering->outcome, "contradicted");
-    if (calls < ANSWER_CALLS_MIN || 4 * contradicted < 3 * calls) return STATUS_OK;
+    calls += reply_whole(answering->outcome, "calls");
+    contradicted += reply_whole(answering->outcome, "contradicted");
+    if (!answer_is_slip(calls, contradicted)) return STATUS_OK;
+    char fate[64] = "none was";
+    if (reply_whole(sent, "accepted") > 0)
+        (void)snprintf(fate, sizeof fate, "none after the first %lld was", (long long)reply_whole(sent, "accepted"));
     return importer_fail(
         answering->importer, STATUS_CONFLICT,
-        "these answers contradict %lld of %lld calls, so none was sent. "
+        "these answers contradict %lld of %lld calls, so %s sent. "
         "See whether the column of answers has slipped or is swapped. If it is right, the sensors have failed: send it with --contradict",
-        contradicted, calls);
+        contradicted, calls, fate);
 }
 
 static int answer_report(const struct engine_run *run, const struct answering *answering, const char *file) {
@@ -211,14 +220,14 @@ static enum status answer_deliver(const struct invocation *invocation, const jso
     const bool is_dry_run = option_given(invocation, OPTION_DRY_RUN);
     const bool may_try = json_object_get(topic, "roles") != NULL;
     const bool holds_back = !option_given(invocation, OPTION_CONTRADICT) && !is_dry_run && may_try;
-    answering->is_sorted = !may_try;
+    answering->may_try = may_try;
     if (option_given(invocation, OPTION_WAIT)) {
         confined_catch_interrupts();
         return answer_wait(log, answering, holds_back ? answer_hold_back_slip : NULL);
     }
     if (log->is_by_time) TRY(answer_log_add_all(log, answering));
     if (log->is_by_time) TRY(answer_log_check_assets(log));
-    if (holds_back) TRY(answer_hold_back_slip(answering));
+    if (holds_back) TRY(answer_hold_back_slip(answering, NULL));
     answering->is_dry_run = is_dry_run;
     TRY(answering_send(answering));
     return log->is_by_time ? answer_count_unsealed(answering) : STATUS_OK;

@@ -1,5 +1,6 @@
 #include "cmd/sensors/answer_wait.h"
 
+#include <stdlib.h>
 #include <time.h>
 
 #include "base/check.h"
@@ -13,7 +14,8 @@ enum { WAIT_ASK_MS = 100, WAIT_COMPLETE_MS = 3000, WAIT_TELL_MS = 30000 };
 struct waiter {
     struct answer_log *log;
     struct answering *all, turn;
-    struct dictionary rows; /* of `all` by subject, from 1 */
+    struct dictionary rows; /* a subject's last in `all`, from 1 */
+    uint32_t *earlier;      /* by row: the one before it with that subject, likewise, or 0 */
     struct dictionary refused;
     uint64_t idle_ms, asked_ms;
     bool is_away;
@@ -25,7 +27,8 @@ static void waiter_take_due(void *context, json_t *due) {
     if (dictionary_find(&waiter->refused, subject) != NULL) return;
     const struct dictionary_entry *row = dictionary_find(&waiter->rows, subject);
     if (waiter->log->is_by_time) answer_log_add_due(waiter->log, &waiter->turn, subject);
-    if (row != NULL) answering_copy(&waiter->turn, waiter->all, row->value - 1);
+    for (uint32_t at = row != NULL ? row->value : 0; at > 0; at = waiter->earlier[at - 1])
+        answering_copy(&waiter->turn, waiter->all, at - 1);
 }
 
 /* A question whose answer was refused stays due, and is not tried again. */
@@ -38,7 +41,7 @@ static void waiter_note_refused(struct waiter *waiter) {
     }
 }
 
-static enum status waiter_take_turn(struct waiter *waiter, enum status (*check)(struct answering *first)) {
+static enum status waiter_take_turn(struct waiter *waiter, answer_check *check) {
     struct answering *all = waiter->all, *turn = &waiter->turn;
     answering_free(turn);
     *turn = (struct answering){all->importer, all->topic, all->ack, .is_correction = all->is_correction,
@@ -46,7 +49,7 @@ static enum status waiter_take_turn(struct waiter *waiter, enum status (*check)(
     TRY(answering_each_due(all->importer, all->topic, waiter_take_due, waiter));
     if (turn->count == 0) return STATUS_OK;
     if (waiter->log->is_by_time) TRY(answer_log_check_assets(waiter->log));
-    if (check != NULL) TRY(check(turn));
+    if (check != NULL) TRY(check(turn, all->outcome));
     TRY(answering_send(turn));
     answering_add_outcome(all, turn->outcome);
     waiter_note_refused(waiter);
@@ -54,7 +57,7 @@ static enum status waiter_take_turn(struct waiter *waiter, enum status (*check)(
     return STATUS_OK;
 }
 
-/* Rows by subject are through once a dry run finds none of them unsealed. What it would still send are other checkers' questions. */
+/* Rows by subject are through once a dry run finds none of them unsealed. */
 static enum status waiter_ask_of_subjects(struct waiter *waiter, bool *ret_is_through) {
     json_t *outcome = json_incref(waiter->all->outcome);
     waiter->all->is_dry_run = true;
@@ -88,10 +91,10 @@ static void waiter_pause(struct waiter *waiter) {
     waiter->idle_ms += pause_ms;
 }
 
-static enum status waiter_run(struct waiter *waiter, enum status (*check)(struct answering *first)) {
+static enum status waiter_run(struct waiter *waiter, answer_check *check) {
     struct importer *importer = waiter->all->importer;
     for (bool is_through = false; !importer_is_interrupted(importer); waiter_pause(waiter)) {
-        enum status status = waiter_take_turn(waiter, waiter->all->outcome == NULL ? check : NULL);
+        enum status status = waiter_take_turn(waiter, check);
         if (status == STATUS_OK && is_through) return status;
         if (status == STATUS_OK) status = waiter_ask(waiter, &is_through);
         const bool is_away = status == STATUS_UNAVAILABLE || status == STATUS_BUSY || status == STATUS_HANDING_OVER;
@@ -104,19 +107,21 @@ static enum status waiter_run(struct waiter *waiter, enum status (*check)(struct
                          "interrupted; what was sent counts, and the same command goes on from there");
 }
 
-enum status answer_wait(struct answer_log *log, struct answering *all,
-                        enum status (*check)(struct answering *first)) {
-    struct waiter waiter = {.log = log, .all = all};
+enum status answer_wait(struct answer_log *log, struct answering *all, answer_check *check) {
+    struct waiter waiter = {.log = log, .all = all, .earlier = calloc(all->count + 1, sizeof *waiter.earlier)};
+    CHECK(waiter.earlier != NULL);
     for (size_t i = 0; i < all->count; i++) {
         const struct slice subject = answering_subject_at(all, i);
         struct dictionary_entry *entry;
         dictionary_enter(&waiter.rows, &subject, 1, &entry);
+        waiter.earlier[i] = entry->value;
         entry->value = (uint32_t)i + 1;
     }
     all->is_sorted = true;
     const enum status status = waiter_run(&waiter, check);
     if (status == STATUS_OK) answering_add_outcome(all, NULL);
     answering_free(&waiter.turn);
+    free(waiter.earlier);
     dictionary_free(&waiter.rows);
     dictionary_free(&waiter.refused);
     return status;

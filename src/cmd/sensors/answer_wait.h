@@ -5,9 +5,10 @@
 
 #include "cmd/sensors/answer_log.h"
 
-/* `all` has the terms of sending, and gets the outcome. Unless the log is by time, it also has the file's rows. `check` judges the first
- * answers before they are sent, and may be NULL. */
-enum status answer_wait(struct answer_log *log, struct answering *all,
-                        enum status (*check)(struct answering *first)) MUST_USE;
+/* Judges answers before they are sent. `sent` is the outcome of those before them, or NULL. */
+typedef enum status answer_check(struct answering *next, const json_t *sent);
+
+/* `all` has the terms of sending, and gets the outcome. Unless the log is by time, it also has the file's rows. `check` may be NULL. */
+enum status answer_wait(struct answer_log *log, struct answering *all, answer_check *check) MUST_USE;
 
 #endif

@@ -215,6 +215,7 @@ enum status answering_try(struct answering *answering) {
 }
 
 enum status answering_send(struct answering *answering) {
-    if (answering_needs_sorting(answering)) TRY(answering_try(answering));
+    if (answering_needs_sorting(answering) && answering->may_try) TRY(answering_try(answering));
+    if (answering_needs_sorting(answering)) answering_sort(answering);
     return answering_send_all(answering);
 }

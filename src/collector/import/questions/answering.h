@@ -13,6 +13,7 @@ struct answering {
     const char *topic, *ack;
     bool is_correction;
     bool is_dry_run; /* the member only says what would become of them */
+    bool may_try;    /* it knows dry runs */
     bool is_sorted;  /* the rows are to be sent in the order that they have */
     /* Is set. The totals have the names of the API's, and each refused row has a "line" in place of its "index". */
     json_t *outcome;

@@ -44,11 +44,11 @@ bool machine_waiting_next(const struct machine *machine, struct slice topic, boo
     return true;
 }
 
-bool machine_awaited_next(const struct machine *machine, struct slice topic, uint64_t after, uint64_t before,
-                          struct waiting_question *one) {
+bool machine_waiting_between(const struct machine *machine, struct slice topic, uint64_t after, uint64_t before,
+                             struct waiting_question *one) {
     const uint32_t slot = tracks_slot_of(machine, topic);
     const struct waiting_range range = {tracks_of(machine, slot)->newest, after, before};
-    if (!waiting_next_awaited(&machine->subjects.waiting, slot, range, one)) return false;
+    if (!waiting_next_between(&machine->subjects.waiting, slot, range, one)) return false;
     tracks_widen_number(machine, one);
     return true;
 }

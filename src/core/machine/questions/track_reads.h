@@ -33,9 +33,9 @@ bool machine_find_waiting(const struct machine *machine, const struct question_i
 /* As waiting_next. The order is that of sealing, except that a verdict moves to the end when it becomes overdue. */
 bool machine_waiting_next(const struct machine *machine, struct slice topic, bool undrawn_only,
                           struct waiting_question *one);
-/* Likewise, for those without an answer whose numbers lie strictly between these two. It passes over whole pages of others. */
-bool machine_awaited_next(const struct machine *machine, struct slice topic, uint64_t after, uint64_t before,
-                          struct waiting_question *one);
+/* Likewise, for those whose numbers lie strictly between these two. It passes over whole pages of others. */
+bool machine_waiting_between(const struct machine *machine, struct slice topic, uint64_t after, uint64_t before,
+                             struct waiting_question *one);
 /* Its votes as they count now, in `room`. Under rules 13 there are none. */
 void machine_poll(const struct machine *machine, const struct waiting_question *one, uint8_t room[MEMBERS_MAX],
                   struct poll *ret_poll);

@@ -221,13 +221,12 @@ static bool waiting_overlaps(struct waiting_range range, uint64_t least, uint64_
     return waiting_number(range.newest, most) > range.after && waiting_number(range.newest, least) < range.before;
 }
 
-bool waiting_next_awaited(const struct waiting *waiting, uint32_t topic, struct waiting_range range,
+bool waiting_next_between(const struct waiting *waiting, uint32_t topic, struct waiting_range range,
                           struct waiting_question *one) {
     while (waiting_next(waiting, topic, WAITING_ALL, one)) {
         const uint32_t page = waiting_page_of(one->link);
         const struct waiting_page *head = waiting_page_at(waiting, page);
-        if (waiting_is_awaited(one) && waiting_overlaps(range, one->question.number, one->question.number))
-            return true;
+        if (waiting_overlaps(range, one->question.number, one->question.number)) return true;
         if (!waiting_overlaps(range, head->least, head->most)) one->link = waiting_link(page, head->count - 1);
     }
     return false;

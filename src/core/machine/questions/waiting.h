@@ -79,11 +79,11 @@ enum waiting_filter {
 /* Moves `one` to the topic's next such entry, or from a link of 0 to its first. */
 bool waiting_next(const struct waiting *waiting, uint32_t topic, enum waiting_filter filter,
                   struct waiting_question *one);
-/* The same for those without an answer whose numbers lie strictly between `after` and `before`. */
+/* The same for those whose numbers lie strictly between `after` and `before`. */
 struct waiting_range {
     uint64_t newest, after, before;
 };
-bool waiting_next_awaited(const struct waiting *waiting, uint32_t topic, struct waiting_range range,
+bool waiting_next_between(const struct waiting *waiting, uint32_t topic, struct waiting_range range,
                           struct waiting_question *one);
 /* How many entries the topic has. */
 uint64_t waiting_length(const struct waiting *waiting, uint32_t topic);

@@ -1,5 +1,5 @@
-/* GET /v1/topics/{topic}/due: the questions that await an answer and lack this member's vote, in the order of sealing. It shows no verdict,
- * call or vote, which could sway a checker. With `all`, it also has those with this member's vote. A cursor is the number of the last question of a page. */
+/* GET /v1/topics/{topic}/due: the questions that lack this member's vote, in the order of sealing. It shows no verdict, call or vote, which
+ * could sway a checker. With `all`, it has all that await an answer instead. A cursor is the number of the last question of a page. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -44,17 +44,29 @@ static uint32_t due_count_abstentions(struct slice votes) {
     return count;
 }
 
+/* Where an answer takes several votes, a checker is asked even after there is one. Otherwise a liar who votes first would make the first honest
+ * slip the answer, and nobody would outvote it. */
+static bool due_asks_after_answer(const struct http *http, struct slice topic) {
+    const struct machine *machine = http_machine(http);
+    const struct track_roles *roles = machine_track_roles(machine, topic);
+    return roles->needed > 1 && member_set_has(&roles->checkers, http->self) &&
+           machine_member(machine, http->self).proof == 0;
+}
+
 /* Overdue verdicts are out of order, so a full page only narrows the search. Once there is no draw any more, all questions are due. */
 static void due_gather(const struct http *http, const struct record_topic *topic, uint64_t after,
                        struct due_page *page) {
     const struct machine *machine = http_machine(http);
+    const bool has_answered = !page->has_all && due_asks_after_answer(http, topic->name);
     uint64_t before = UINT64_MAX;
     for (struct waiting_question one = {.link = 0};
-         machine_awaited_next(machine, topic->name, after, before, &one);) {
+         machine_waiting_between(machine, topic->name, after, before, &one);) {
+        const bool is_awaited = waiting_is_awaited(&one);
+        if (!is_awaited && (!has_answered || one.question.answer == TRACK_PASSED_OVER)) continue;
         const bool has_voted = http->self < one.votes.bytes && one.votes.data[http->self] > 0;
         if ((has_voted && !page->has_all) || (!one.is_drawn && topic->terms.track.check_one_in > 1)) continue;
         due_insert(page, (struct due_question){one.id, one.question.number, machine_waiting_until_us(machine, &one),
-                                               .is_overdue = one.question.is_overdue,
+                                               .is_overdue = is_awaited && one.question.is_overdue,
                                                .abstentions = due_count_abstentions(one.votes)});
         if (page->count == page->most) before = page->questions[page->count - 1].number;
     }
