@@ -1,6 +1,7 @@
 """Seven members judge many questions with a track record, from their files to the checkers' answers.
 
 With --week, they judge seven days of questions that nobody answers, and only a member's memory is measured.
+With --reads, only the commands that read a day's questions are measured.
 """
 
 import argparse
@@ -8,6 +9,7 @@ import concurrent.futures
 import functools
 import pathlib
 import random
+import resource
 import sys
 import tempfile
 import time
@@ -118,6 +120,34 @@ def run_week(binary: str, folder: pathlib.Path, questions: int, checkers: int) -
     return {"memory when idle, MB": idle, "after an answered day, MB": working, "added by a waiting week, MB": added}
 
 
+def run_reads(binary: str, folder: pathlib.Path, questions: int, checkers: int) -> jury.Figures:
+    """The CPU is that of the commands and of the member that they ask."""
+    with Cluster(jury.MEMBERS, binary) as cluster:
+        pids = earn_record(cluster, folder, checkers)
+        report_day(cluster, folder, 1, questions)
+        member, table = cluster.members[0].directory, str(folder / "table.cert")
+
+        def spent() -> float:
+            usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+            return usage.ru_utime + usage.ru_stime + groups.cpu_seconds(pids[:1])
+
+        def cost(*commands: tuple[str, ...]) -> float:
+            jury.cpu_seconds_at_rest(pids)
+            before = spent()
+            for command in commands:
+                cluster.run(*command, "--topic", "t")
+            return (spent() - before) * 1e6 / questions
+
+        figures = {"CPU a row of answer --due, us": cost(("answer", member, "--due"))}
+        answer_day(cluster, folder, 1, questions, checkers)
+        for form in "csv", "json":
+            figures[f"CPU a row of export, {form}, us"] = cost(("export", member, "--format", form))
+        verify = ("verify", table, "--genesis", cluster.genesis, "--format", "csv", "--checker", "m0")
+        fetch = ("certificate", member, "--after", "0", "-o", table)
+        figures["CPU a row of a verified table, us"] = cost(fetch, verify)
+    return figures
+
+
 def run_cometbft(program: str) -> jury.Figures:
     (rate,) = jury.run_cometbft(program).values()
     return {RATE: rate}
@@ -129,15 +159,15 @@ def main() -> None:
     parser.add_argument("--cometbft", help="its binary: adds its own store, with as many validators")
     parser.add_argument("--questions", type=int, default=jury.DAY, help="of a day")
     parser.add_argument("--checkers", type=int, choices=(1, 3), default=1, help="who vote on each answer")
-    parser.add_argument("--week", action="store_true")
+    parser.add_argument("--week", dest="run", action="store_const", const=run_week, default=run_day)
+    parser.add_argument("--reads", dest="run", action="store_const", const=run_reads)
     parser.add_argument("--rounds", type=int, default=3)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         write_readings(folder, max(options.questions, HISTORY))
-        run = run_week if options.week else run_day
         systems: dict[str, Callable[[], jury.Figures]] = {
-            "Credimus": functools.partial(run, options.credimus, folder, options.questions, options.checkers)
+            "Credimus": functools.partial(options.run, options.credimus, folder, options.questions, options.checkers)
         }
         if options.cometbft:
             systems["CometBFT"] = functools.partial(run_cometbft, options.cometbft)
