@@ -5,10 +5,10 @@
 #include "api/events.h"
 #include "api/form.h"
 #include "fuzz_wire.h"
-#include "http/lists/taxii.h"
 #include "http/server/arguments.h"
 #include "http/server/resource.h"
 #include "http/server/state.h"
+#include "taxii/taxii.h"
 
 static void check_cursor(const char *text) {
     struct cursor cursor;

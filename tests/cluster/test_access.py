@@ -36,8 +36,8 @@ LIMITED = re.compile(
 
 
 def all_routes() -> list[tuple[str, str]]:
-    table = (SOURCE / "routes.c").read_text() + (SOURCE / "lists" / "taxii_routes.c").read_text()
-    macros = dict(re.findall(r"#define (TAXII_\w+) +(.*)", (SOURCE / "lists" / "taxii.h").read_text()))
+    table = (SOURCE / "routes.c").read_text() + (SOURCE.parent / "taxii" / "taxii_routes.c").read_text()
+    macros = dict(re.findall(r"#define (TAXII_\w+) +(.*)", (SOURCE.parent / "taxii" / "taxii.h").read_text()))
 
     def spell(words: str) -> str:
         return "".join(text or spell(macros[name]) for text, name in re.findall(r'"([^"]+)"|(\w+)', words))

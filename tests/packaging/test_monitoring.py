@@ -51,7 +51,7 @@ def promtool(*arguments):
 
 def main():
     names = ["http/metrics.c", "http/health_list.c", "api/influence.c"]
-    names += [f"http/lists/{name}.c" for name in ("followers", "hosts", "sources", "host_records")]
+    names += [f"hosts/{name}.c" for name in ("followers", "hosts", "sources", "host_records")]
     names += [f"diagnosis/{name}.c" for name in ("causes", "health_assets", "health_group", "health_checks", "health_dissent", "health_tracks", "absences")]
     code = "".join(read("src", "member", name) for name in names)
     code += read("src", "common", "health", "troubles.h")

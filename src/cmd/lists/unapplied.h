@@ -1,5 +1,5 @@
 /* A command may report success only for what has reached the hosts, and the member's answer comes before that. So `unban`, `why`,
- * `allow` and `unblock` ask the member what its hosts say of themselves (http/lists/applied.h). */
+ * `allow` and `unblock` ask the member what its hosts say of themselves (hosts/applied.h). */
 #ifndef CMD_UNAPPLIED_H
 #define CMD_UNAPPLIED_H
 

@@ -1,5 +1,5 @@
 #include "cmd/operate/services.h"
 
-#include "http/lists/taxii.h"
+#include "taxii/taxii.h"
 
 const struct service *const member_services[] = {&taxii_service, NULL};

@@ -1,4 +1,4 @@
-/* credimus allow: changes the books of a member's allow list (sightings/allow_book.h). It works on the files, so the member need
+/* credimus allow: changes the books of a member's allow list (publish/allow_book.h). It works on the files, so the member need
  * not run. The lock is never held while a name server or a provider is asked. */
 #include <stdlib.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-/* A host's side of member/http/lists/enrolment.c: it gets a token under a name that no living host has, declares its addresses, and checks
+/* A host's side of member/hosts/enrolment.c: it gets a token under a name that no living host has, declares its addresses, and checks
  * in (cmd/setup/host_setup.h). */
 #include <ctype.h>
 #include <unistd.h>

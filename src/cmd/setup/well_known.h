@@ -5,7 +5,7 @@
 #define CMD_WELL_KNOWN_H
 
 #include "cmd/setup/own_member.h"
-#include "sightings/allow_book.h"
+#include "publish/allow_book.h"
 
 /* Adds a text's entries to a book, which needs freeing also after STATUS_BAD_FORMAT. `name` is for messages. */
 enum status well_known_parse(const char *name, struct slice text, struct allow_book *wanted,

@@ -32,7 +32,7 @@ struct http_kept {
     uint64_t used_bytes, free_bytes; /* by ledger and index, and on the disk; only without a bound */
 };
 
-/* A follower is a token at an address, for one topic (http/lists/followers.h). */
+/* A follower is a token at an address, for one topic (hosts/followers.h). */
 struct follower_name {
     char topic[TOPIC_NAME_BYTES_MAX + 1];
     char token[TOKEN_NAME_BYTES_MAX + 1]; /* empty: none */

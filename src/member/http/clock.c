@@ -2,7 +2,7 @@
 
 #include <inttypes.h>
 
-#include "http/lists/hosts.h"
+#include "hosts/hosts.h"
 #include "http/server/state.h"
 
 void http_clock_moved(struct http *http, const struct clock_move *move) {

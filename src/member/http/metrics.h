@@ -4,9 +4,9 @@
 #define HTTP_METRICS_H
 
 #include "api/prometheus.h"
+#include "hosts/lists.h"
 #include "http/http.h"
 #include "http/lists/deltas.h"
-#include "http/lists/lists.h"
 #include "http/server/shares.h"
 #include "replica/replica.h"
 #include "text/text.h"

@@ -1,8 +1,8 @@
 /* The table of routes (http/server/router.h). A test compares it with web/openapi.yaml. */
+#include "hosts/allowed.h"
 #include "http/clock.h"
 #include "http/contents.h"
 #include "http/health_list.h"
-#include "http/lists/allowed.h"
 #include "http/questions/asset_reads.h"
 #include "http/server/arguments.h"
 #include "http/server/resource.h"

@@ -1,6 +1,6 @@
 /* Clients' writes and the fleet's corrections share one lane. If either went past the index, a retry would not be recognised, and a
  * change of a list would not be credited to this member. So both enter the lane here. */
-#include "http/lists/best.h"
+#include "hosts/best.h"
 #include "http/server/state.h"
 
 void submitting_begin(struct http *http) {

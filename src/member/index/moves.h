@@ -19,7 +19,7 @@ enum move_kind {
     MOVE_FORESEEN,
     MOVE_KINDS,
     MOVE_KINDS_OF_LIST = MOVE_REPORTED,
-    /* And a kind for each member, from here on: those of them that it had reported before (http/lists/best.h). */
+    /* And a kind for each member, from here on: those of them that it had reported before (hosts/best.h). */
     MOVE_FORETOLD = 256,
     MOVE_FORETOLD_LAST = MOVE_FORETOLD + MEMBERS_MAX - 1,
 };

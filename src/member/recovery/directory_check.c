@@ -13,9 +13,9 @@
 #include "home/owner.h"
 #include "home/token_file.h"
 #include "http/server/api_tls.h"
+#include "publish/allow_book.h"
 #include "recovery/backup_note.h"
 #include "recovery/ownership.h"
-#include "sightings/allow_book.h"
 
 struct directory_pass {
     const struct directory_check *check;

@@ -1,6 +1,6 @@
 sightings_needs = [index_dep, publish_dep]
 sightings_lib = static_library('sightings',
-  'allow_book.c', 'allow_fleet.c',
+  'allow_fleet.c',
   'ban_survey.c', 'benefit.c', 'blocking.c', 'fleet_blocking.c',
   'fleet.c', 'hosts_telling.c', 'lifts.c', 'unbans.c',
   'own_allowlist.c', 'own_answer.c', 'own_list.c', 'own_lists.c', 'sightings.c', 'source_book.c',

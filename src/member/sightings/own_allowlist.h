@@ -1,5 +1,5 @@
 /* What an owner allows must hold on all its hosts, and its own machines must never block each other. So the member keeps one
- * allow list: the union of the live entries of its books (sightings/allow_book.h). It parses no foreign file and asks no name
+ * allow list: the union of the live entries of its books (publish/allow_book.h). It parses no foreign file and asks no name
  * server; `credimus allow` does that, and leaves the results in the books.
  *
  * Invariant: there always is a list. A book that can't be read keeps its last good entries, and is a trouble. */
@@ -8,7 +8,7 @@
 
 #include <sys/stat.h>
 
-#include "sightings/allow_book.h"
+#include "publish/allow_book.h"
 
 /* Starts zeroed. */
 struct own_allowlist {

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "http/lists/taxii.h"
+#include "taxii/taxii.h"
 
 static const struct route *expect_route(const char *method, const char *path, const char *pattern, const char *key) {
     struct route_match match;

@@ -5,7 +5,7 @@
 
 #include "codec/rfc3339.h"
 #include "home/address.h"
-#include "http/lists/allowed.h"
+#include "hosts/allowed.h"
 #include "http/server/origin.h"
 #include "http/server/state.h"
 

@@ -5,8 +5,8 @@
 #include "api/form.h"
 #include "api/notes.h"
 #include "diagnosis/causes.h"
+#include "hosts/followers.h"
 #include "http/http.h"
-#include "http/lists/followers.h"
 #include "http/server/request.h"
 #include "machine/topic_reads.h"
 

@@ -4,7 +4,7 @@
 #include "base/num.h"
 #include "diagnosis/causes.h"
 #include "home/backup_mark.h"
-#include "http/lists/applied.h"
+#include "hosts/applied.h"
 #include "http/server/state.h"
 
 /* A member that has been out of touch for this long is stale. That covers a start, a restart of a peer, and a burst. */

@@ -1,4 +1,4 @@
-/* A member's side of its hosts: the ports and the timer that http/lists/hosts.c gives the fleet in the daemon. The record of sightings
+/* A member's side of its hosts: the ports and the timer that hosts/hosts.c gives the fleet in the daemon. The record of sightings
  * and the owner's files lie beside the ledger, so a crash leaves what was committed of them, and a lost ledger leaves them whole. */
 #include "api/finding.h"
 #include "base/check.h"

@@ -1,9 +1,9 @@
 /* The member knows what its hosts should block, but an owner who is locked out needs to know what they do block. This compares the
- * owner's last word with what each host says it has applied (http/lists/followers.h). Private to this room. */
-#ifndef HTTP_APPLIED_H
-#define HTTP_APPLIED_H
+ * owner's last word with what each host says it has applied (hosts/followers.h). Private to this room. */
+#ifndef HOSTS_APPLIED_H
+#define HOSTS_APPLIED_H
 
-#include "http/lists/followers.h"
+#include "hosts/followers.h"
 
 /* For a request for the own list. */
 void applied_note(struct follower_visit *visit);

@@ -1,5 +1,5 @@
-/* Ranking a list's entries for this member (http/lists/best.h). */
-#include "http/lists/best.h"
+/* Ranking a list's entries for this member (hosts/best.h). */
+#include "hosts/best.h"
 
 #include "base/num.h"
 #include "crypto/sha256.h"

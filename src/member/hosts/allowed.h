@@ -1,7 +1,7 @@
 /* The server is where a member sees its hosts and knows their tokens, so it feeds the allow list with both
  * (sightings/allow_fleet.h). Private to this room. */
-#ifndef HTTP_ALLOWED_H
-#define HTTP_ALLOWED_H
+#ifndef HOSTS_ALLOWED_H
+#define HOSTS_ALLOWED_H
 
 #include "sightings/allow_fleet.h"
 

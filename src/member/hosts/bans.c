@@ -1,9 +1,9 @@
-#include "http/lists/bans.h"
+#include "hosts/bans.h"
 
 #include "api/render.h"
 #include "base/check.h"
+#include "hosts/applied.h"
 #include "http/contents.h"
-#include "http/lists/applied.h"
 #include "http/server/state.h"
 #include "machine/topic_reads.h"
 #include "sightings/fleet_blocking.h"

@@ -1,4 +1,4 @@
-#include "http/lists/sources.h"
+#include "hosts/sources.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

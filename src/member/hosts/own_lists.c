@@ -1,9 +1,9 @@
-#include "http/lists/own_lists.h"
+#include "hosts/own_lists.h"
 
 #include <sodium.h>
 
+#include "hosts/followers.h"
 #include "http/clock.h"
-#include "http/lists/followers.h"
 #include "http/server/arguments.h"
 #include "http/server/state.h"
 #include "wire/line.h"

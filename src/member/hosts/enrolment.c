@@ -1,7 +1,7 @@
 /* One line sets up any number of hosts, and each must still end up with a token that can be revoked alone. So the line holds a
  * short-lived token of the role enrol, with which a host registers the hash of a token that it has drawn itself.
  *
- * With that token the host then checks in (http/lists/host_records.h), and keeps its addresses on the allow list up to date.
+ * With that token the host then checks in (hosts/host_records.h), and keeps its addresses on the allow list up to date.
  *
  * Invariant: the new token can report to and read only the lists that the caller may read. */
 #include <jansson.h>
@@ -9,7 +9,7 @@
 #include "base/num.h"
 #include "crypto/sha256.h"
 #include "home/token_file.h"
-#include "http/lists/allowed.h"
+#include "hosts/allowed.h"
 #include "http/server/state.h"
 
 /* More addresses than a host may declare, since private ones don't count. */

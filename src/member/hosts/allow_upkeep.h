@@ -1,15 +1,15 @@
 /* The allow list must follow names, providers and partners without the owner's doing, with or without systemd. But the member
  * holds the key, and must not parse what a stranger sends. So for a name or URL that is due it runs `credimus allow --renew`,
  * whose confined child does the asking. It also notes its partners' addresses, and wakes the fleet when a command has replaced a
- * book (sightings/allow_book.h). */
-#ifndef NODE_ALLOW_UPKEEP_H
-#define NODE_ALLOW_UPKEEP_H
+ * book (publish/allow_book.h). */
+#ifndef HOSTS_ALLOW_UPKEEP_H
+#define HOSTS_ALLOW_UPKEEP_H
 
 #include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 
-#include "sightings/allow_book.h"
+#include "publish/allow_book.h"
 
 struct node;
 

@@ -1,4 +1,4 @@
-#include "node/allow_upkeep.h"
+#include "hosts/allow_upkeep.h"
 
 #include <limits.h>
 #include <signal.h>

@@ -1,8 +1,8 @@
 /* Serves the member's own lists (sightings/own_lists.h) to its hosts, whole or as changes. Private to this room. */
-#ifndef HTTP_OWN_LISTS_H
-#define HTTP_OWN_LISTS_H
+#ifndef HOSTS_OWN_LISTS_H
+#define HOSTS_OWN_LISTS_H
 
-#include "http/lists/followers.h"
+#include "hosts/followers.h"
 #include "http/server/router.h"
 #include "sightings/own_answer.h"
 

@@ -6,8 +6,8 @@
  * stands for its common sources. Private to this room, and no other member has to agree (credimus-export(1), "The best entries").
  *
  * Invariant: no member's reports change another's weight, or lower a rank. */
-#ifndef HTTP_BEST_H
-#define HTTP_BEST_H
+#ifndef HOSTS_BEST_H
+#define HOSTS_BEST_H
 
 #include "http/server/router.h"
 #include "wire/item.h"

@@ -1,4 +1,4 @@
-#include "http/lists/followers.h"
+#include "hosts/followers.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
-#include "http/lists/applied.h"
+#include "hosts/applied.h"
 #include "http/metrics.h"
 #include "http/server/state.h"
 #include "wire/lists/delta.h"

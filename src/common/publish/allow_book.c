@@ -1,4 +1,4 @@
-#include "sightings/allow_book.h"
+#include "publish/allow_book.h"
 
 #include <errno.h>
 #include <stdio.h>

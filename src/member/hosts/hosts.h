@@ -1,12 +1,12 @@
 /* The routes by which the member's own hosts report, and the timer that drives their fleet (sightings/fleet.h). Private to this
  * room. */
-#ifndef HTTP_HOSTS_H
-#define HTTP_HOSTS_H
+#ifndef HOSTS_HOSTS_H
+#define HOSTS_HOSTS_H
 
 #include <uv.h>
 
-#include "http/lists/host_records.h"
-#include "http/lists/own_lists.h"
+#include "hosts/host_records.h"
+#include "hosts/own_lists.h"
 #include "http/server/router.h"
 #include "sightings/fleet.h"
 

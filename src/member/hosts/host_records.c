@@ -1,4 +1,4 @@
-#include "http/lists/host_records.h"
+#include "hosts/host_records.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -6,7 +6,7 @@
 #include "api/render.h"
 #include "base/num.h"
 #include "health/member_health.h"
-#include "http/lists/allowed.h"
+#include "hosts/allowed.h"
 #include "http/server/state.h"
 #include "text/array.h"
 
@@ -180,7 +180,7 @@ struct host_health {
     char trouble[FOLLOWER_TROUBLE_BYTES + 64];
 };
 
-/* Alerts go by host_silent and follower_failing, which have other times (http/lists/followers.c). So these causes have their own names. */
+/* Alerts go by host_silent and follower_failing, which have other times (hosts/followers.c). So these causes have their own names. */
 static struct host_health host_row_judge(struct http *http, const struct host_row *row) {
     struct host_health health = {.state = "trouble"};
     const struct host_record *record = host_records_find(http, &row->token->hash);

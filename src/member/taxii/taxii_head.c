@@ -1,5 +1,5 @@
-/* TAXII requests before they reach an endpoint: media types, filters and refusals (http/lists/taxii.h). */
-#include "http/lists/taxii.h"
+/* TAXII requests before they reach an endpoint: media types, filters and refusals (taxii/taxii.h). */
+#include "taxii/taxii.h"
 
 #include <strings.h>
 

@@ -1,4 +1,4 @@
-#include "http/lists/applied.h"
+#include "hosts/applied.h"
 
 #include <inttypes.h>
 

@@ -1,7 +1,7 @@
 /* TAXII 2.1 (OASIS Standard, 2021), read-only: one API root with one collection, the group's certified verdicts
  * (docs/clients/taxii.md). Section numbers in these files are the standard's. */
-#ifndef HTTP_TAXII_H
-#define HTTP_TAXII_H
+#ifndef TAXII_TAXII_H
+#define TAXII_TAXII_H
 
 #include "http/service.h"
 #include "index/collection.h"

@@ -3,12 +3,12 @@
  * **checks in** each minute. Private to this room.
  *
  * What is kept here is in memory, and back within a minute of a start. A host's word about itself changes no list. */
-#ifndef HTTP_HOST_RECORDS_H
-#define HTTP_HOST_RECORDS_H
+#ifndef HOSTS_HOST_RECORDS_H
+#define HOSTS_HOST_RECORDS_H
 
 #include <jansson.h>
 
-#include "http/lists/followers.h"
+#include "hosts/followers.h"
 
 struct host_record {
     struct hash token;

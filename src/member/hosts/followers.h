@@ -4,8 +4,8 @@
  * header why it does not apply the group's list. One that keeps asking for what it lacks is **stuck**, whatever it says.
  *
  * Visits are in memory, and bounded. Callers without a token have a table of their own, so they can push nobody else out. */
-#ifndef HTTP_FOLLOWERS_H
-#define HTTP_FOLLOWERS_H
+#ifndef HOSTS_FOLLOWERS_H
+#define HOSTS_FOLLOWERS_H
 
 #include "diagnosis/upkeep.h"
 #include "text/text.h"

@@ -5,7 +5,7 @@
 #include "api/render.h"
 #include "belief/lists/witnesses.h"
 #include "home/token_file.h"
-#include "http/lists/sources.h"
+#include "hosts/sources.h"
 #include "http/server/state.h"
 
 static void invitation_put_witnesses(struct text *text, const struct machine *machine) {

@@ -1,7 +1,7 @@
 /* GET /v1/topics/{topic}/bans and POST /v1/topics/{topic}/bans/lookup: what this member's hosts block, and why
  * (sightings/fleet_blocking.h). Private to this room. */
-#ifndef HTTP_BANS_H
-#define HTTP_BANS_H
+#ifndef HOSTS_BANS_H
+#define HOSTS_BANS_H
 
 #include "text/text.h"
 

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "crypto/sha256.h"
-#include "http/lists/best.h"
+#include "hosts/best.h"
 #include "http/server/resource.h"
 #include "wire/line.h"
 

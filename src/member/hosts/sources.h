@@ -1,10 +1,10 @@
 /* Where this member's reports come from, and whether each of those still works: imports and feeds (sightings/source_book.h), and
- * hosts (http/lists/hosts.h). Private to this room.
+ * hosts (hosts/hosts.h). Private to this room.
  *
  * The size of an imported source is counted in the group's state, so it is right after an expiry, a retraction by hand or a
  * restore. That goes through all subjects, in portions, and the result is reused for many times as long as it took. */
-#ifndef HTTP_SOURCES_H
-#define HTTP_SOURCES_H
+#ifndef HOSTS_SOURCES_H
+#define HOSTS_SOURCES_H
 
 #include <jansson.h>
 

@@ -1,6 +1,6 @@
 /* What the server derives from a topic's list: files (list_file.c), and who lists or objects (stances.c). */
-#ifndef HTTP_LISTS_H
-#define HTTP_LISTS_H
+#ifndef HOSTS_LISTS_H
+#define HOSTS_LISTS_H
 
 #include "http/server/router.h"
 #include "machine/topic_reads.h"
@@ -15,7 +15,7 @@ struct lists_wanted {
     struct blocklist_choice choice;
     bool is_raw;          /* the entries as they are */
     bool has_ranks;       /* and each with its rank */
-    bool is_by_foresight; /* ranks are those of http/lists/best.h, and not of publish/ranking.h */
+    bool is_by_foresight; /* ranks are those of hosts/best.h, and not of publish/ranking.h */
     bool may_be_old;      /* an overlap */
 };
 

@@ -1,13 +1,13 @@
 /* Sightings come in, are written to the record, and are acknowledged once that is synced. The timer does it for all requests
  * of a turn together, and only then lets the group hear of them. */
-#include "http/lists/hosts.h"
+#include "hosts/hosts.h"
 
 #include <inttypes.h>
 
 #include "base/num.h"
+#include "hosts/allowed.h"
+#include "hosts/applied.h"
 #include "http/clock.h"
-#include "http/lists/allowed.h"
-#include "http/lists/applied.h"
 #include "http/server/arguments.h"
 #include "http/server/state.h"
 #include "machine/topic_reads.h"

@@ -1,5 +1,5 @@
-/* The endpoints of TAXII 2.1 (http/lists/taxii.h). */
-#include "http/lists/taxii.h"
+/* The endpoints of TAXII 2.1 (taxii/taxii.h). */
+#include "taxii/taxii.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* TAXII as a service: its routes, which its own standard describes, and its hooks (http/lists/taxii.h). */
-#include "http/lists/taxii.h"
+/* TAXII as a service: its routes, which its own standard describes, and its hooks (taxii/taxii.h). */
+#include "taxii/taxii.h"
 
 /* clang-format off */
 #define ROUTE_TAXII_PAGED   {"added_after", &taxii_added_after, NULL}, {"limit", &taxii_limit, "1000"}, \

@@ -1,4 +1,4 @@
-#include "http/lists/allowed.h"
+#include "hosts/allowed.h"
 
 #include <arpa/inet.h>
 #include <unistd.h>

@@ -1,8 +1,8 @@
 /* An allow list that is lost locks its owner out, and its entries have several writers: the owner's commands, the collector
  * that renews names and URLs, and the member. So it is kept in five files, called **books**, each with a checksum and a second
  * copy (credimus-storage(5)). This reads and writes one of them. */
-#ifndef SIGHTINGS_ALLOW_BOOK_H
-#define SIGHTINGS_ALLOW_BOOK_H
+#ifndef PUBLISH_ALLOW_BOOK_H
+#define PUBLISH_ALLOW_BOOK_H
 
 #include "home/config.h"
 #include "publish/allowlist.h"
