@@ -85,7 +85,7 @@ if get_option('python')
 endif
 # Declared here so that it lands at the top of the build folder.
 credimus_member = executable('credimus-member', member_program_sources, include_directories: source_root,
-  dependencies: [node_dep, wheel_dep], c_args: version_argument, override_options: file_by_file, install: true, install_dir: program_dir)
+  dependencies: [node_dep, hosts_dep, taxii_dep, wheel_dep], c_args: version_argument, override_options: file_by_file, install: true, install_dir: program_dir)
 # `credimus start` executes credimus-member, so whoever builds the one gets the other.
 credimus = executable('credimus', cmd_sources, include_directories: source_root, dependencies: [cmd_dep, wheel_dep],
   link_depends: credimus_member, c_args: version_argument, install: true, install_dir: program_dir)

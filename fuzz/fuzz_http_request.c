@@ -5,6 +5,7 @@
 #include "api/events.h"
 #include "api/form.h"
 #include "fuzz_wire.h"
+#include "hosts/hosts.h"
 #include "http/server/arguments.h"
 #include "http/server/resource.h"
 #include "http/server/state.h"
@@ -38,8 +39,13 @@ static void check_events(const char *text) {
     if (events_read_types(text, &types) == STATUS_OK) require(types > 0 && types <= EVENT_TYPES_ALL);
 }
 
+union service_states {
+    struct hosts_request hosts;
+    struct taxii_wanted taxii;
+};
+
 static void check_route(const struct route *table, const char *method, const char *path) {
-    static struct taxii_wanted wanted;
+    static union service_states wanted;
     static struct request request = {.service_state = &wanted};
     struct route_match match;
     struct refusal refusal;
@@ -58,7 +64,7 @@ static void check_route(const struct route *table, const char *method, const cha
 
 /* The text as the value of every argument of every route. */
 static void check_arguments(const struct route *table, const char *value) {
-    static struct taxii_wanted wanted;
+    static union service_states wanted;
     static struct request request = {.service_state = &wanted};
     for (const struct route *route = table; route->method != NULL; route++) {
         for (const struct route_argument *argument = route->arguments; argument->name != NULL; argument++) {
@@ -90,12 +96,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     check_events(text);
     check_taxii(text);
     check_arguments(routes, text);
+    check_arguments(hosts_routes, text);
     check_arguments(taxii_service.routes, text);
     size_t before = strlen(text);
     size_t after = router_unescape(text);
     require(after <= before && strlen(text) == after);
     check_instance(text);
     check_route(routes, methods[data[0] % 4], text);
+    check_route(hosts_routes, methods[data[0] % 4], text);
     check_route(taxii_service.routes, methods[data[0] % 4], text);
     free(text);
     return 0;

@@ -11,7 +11,7 @@ wings = {
   'application': {'sees': ['common', 'verify'], 'rooms': ['session']},
   'sensors': {'sees': ['common', 'verify', 'collector', 'application'], 'rooms': ['readings', 'station']},
   'member': {'sees': ['common', 'verify', 'core'], 'rooms': ['disk', 'api', 'index', 'sightings', 'desk', 'diagnosis',
-    'ledger', 'transport', 'http', 'abci', 'recovery', 'node']},
+    'ledger', 'transport', 'http', 'abci', 'recovery', 'node', 'hosts', 'taxii']},
   'testing': {'sees': ['common', 'verify', 'core', 'host', 'member'], 'rooms': ['oracle', 'sim', 'lab']},
 }
 library_rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'belief', 'text', 'conformal', 'verifier', 'arrays', 'learning',

@@ -103,11 +103,12 @@ sensor_files = custom_target('sensor_files', output: 'sensor_files.c', input: se
 stamp = custom_target('stamp', output: 'stamp.c', depfile: 'stamp.d',
   command: [find_program('../../scripts/stamp-sources'), '@OUTPUT@', '@DEPFILE@'])
 cmd_deps = [compiler.find_library('m', required: false), zlib, base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
-  verifier_dep, machine_dep, ledger_dep, recovery_dep, node_dep, jansson, curl, libuv,
+  verifier_dep, machine_dep, ledger_dep, recovery_dep, node_dep, hosts_dep, taxii_dep, jansson, curl, libuv,
   transport_dep, abci_dep, client_dep, confine_dep, enforce_dep, fail2ban_dep, import_dep, follow_dep, fit_dep, figures_dep, station_dep, sqlite, libcrypto]
 cmd_lib = static_library('cmd', cmd_library_sources, stamp, checker_files, model_files, sensor_files, include_directories: source_root, dependencies: cmd_deps,
   c_args: version_argument, override_options: file_by_file + seldom_run)
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)
 cmd_sources = files('main.c')
-member_program_sources = [files('operate/member_main.c', 'operate/services.c'), stamp]
+member_main_sources = [files('operate/member_main.c'), stamp]
+member_program_sources = [member_main_sources, files('operate/services.c')]
 lab_program_sources = files('try/lab_main.c', 'try/lab.c', 'try/memory_disk.c', 'try/sim.c')

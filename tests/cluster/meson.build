@@ -193,6 +193,11 @@ false_summary = executable('credimus-false-summary', cmd_sources, 'false_summary
 test('cluster check_doubts', python, args: [files('test_check_doubts.py'), false_summary], env: cluster_environment, suite: 'cluster',
   depends: credimus)
 
+bare_member = executable('credimus-bare-member', member_main_sources, 'no_services.c', include_directories: source_root,
+  dependencies: node_dep, c_args: version_argument, override_options: file_by_file)
+test('cluster no_services', python, args: [files('test_no_services.py'), bare_member], env: cluster_environment, suite: 'cluster',
+  depends: credimus)
+
 no_idle_timeout = shared_module('no_idle_timeout', 'no_idle_timeout.c',
   dependencies: [microhttpd, compiler.find_library('dl', required: false)], override_options: ['b_sanitize=none'])
 test('cluster consumers', python, args: [files('test_consumers.py'), no_idle_timeout], env: cluster_environment,

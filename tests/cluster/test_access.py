@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from cluster import Cluster, Member
 
-SOURCE = pathlib.Path(__file__).resolve().parents[2] / "src" / "member" / "http"
+SOURCES = sorted((pathlib.Path(__file__).resolve().parents[2] / "src").rglob("*routes.c"), key=lambda path: path.name)
 ROLES = ["list", "own", "read", "report", "enrol", "write", "admin"]
 REMOTE = {"Via": "1.1 proxy"}
 
@@ -36,8 +36,8 @@ LIMITED = re.compile(
 
 
 def all_routes() -> list[tuple[str, str]]:
-    table = (SOURCE / "routes.c").read_text() + (SOURCE.parent / "taxii" / "taxii_routes.c").read_text()
-    macros = dict(re.findall(r"#define (TAXII_\w+) +(.*)", (SOURCE.parent / "taxii" / "taxii.h").read_text()))
+    table = "".join(path.read_text() for path in SOURCES)
+    macros = dict(re.findall(r"#define (TAXII_\w+) +(.*)", (SOURCES[-1].with_name("taxii.h")).read_text()))
 
     def spell(words: str) -> str:
         return "".join(text or spell(macros[name]) for text, name in re.findall(r'"([^"]+)"|(\w+)', words))

@@ -6,13 +6,13 @@ from pathlib import Path
 
 from cluster import Cluster, Member, Refused
 
-ROUTES = Path(__file__).resolve().parents[2] / "src" / "member" / "http" / "routes.c"
+TABLES = sorted((Path(__file__).resolve().parents[2] / "src").rglob("routes.c"))
 MARKINGS = ("green", "amber", "amber+strict", "red")
 
 
 def open_paths() -> list[str]:
-    """Read from the table of routes, so that a new open route is tried too."""
-    rows = re.findall(r'\{"GET", "([^"{]*)", (ROLE_\w+)(.*)', ROUTES.read_text())
+    """Read from the tables of routes, so that a new open route is tried too."""
+    rows = re.findall(r'\{"GET", "([^"{]*)", (ROLE_\w+)(.*)', "".join(table.read_text() for table in TABLES))
     return [path for path, role, rest in rows if role == "ROLE_NONE" or ".is_probe" in rest]
 
 

@@ -1,5 +1,6 @@
 #include "cmd/operate/services.h"
 
+#include "hosts/service.h"
 #include "taxii/taxii.h"
 
-const struct service *const member_services[] = {&taxii_service, NULL};
+const struct service *const member_services[] = {&hosts_service, &taxii_service, NULL};

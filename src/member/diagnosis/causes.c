@@ -10,7 +10,6 @@
 #include "belief/lists/witnesses.h"
 #include "codec/rfc3339.h"
 #include "home/clock_guard.h"
-#include "sightings/own_allowlist.h"
 
 /* Evidence is normally ordered within a second, or a few if a leader is down. */
 #define WAITING_LONG_US UINT64_C(10000000)
@@ -348,15 +347,15 @@ static bool causes_has_few_witnesses(const struct situation *s, struct cause *re
 }
 
 static bool causes_allow_list_has_trouble(const struct situation *s, struct cause *ret_cause) {
-    char first[OWN_ALLOWLIST_SENTENCE_BYTES];
-    uint32_t count = s->allowed != NULL ? own_allowlist_troubles(s->allowed, first) : 0;
+    const char *first = s->allowed.first;
+    uint32_t count = s->allowed.troubles;
     if (count > 1) return causes_describe(ret_cause, "%.360s (and %" PRIu32 " more)", first, count - 1);
     return count == 1 && causes_describe(ret_cause, "%s", first);
 }
 
 static bool causes_allow_entry_ends(const struct situation *s, struct cause *ret_cause) {
     char until[RFC3339_BYTES];
-    const struct allow_entry *entry = s->allowed != NULL ? own_allowlist_ending(s->allowed) : NULL;
+    const struct allow_entry *entry = s->allowed.ending;
     if (entry == NULL) return false;
     ret_cause->about = entry->text;
     uint64_t ends_s = allow_entry_ends_s(entry);
@@ -389,7 +388,7 @@ static bool causes_file_is_unusable(const struct situation *s, struct cause *ret
         return causes_describe(ret_cause,
                                "tokens.json can't be read, so all hosts and other named tokens are refused");
     if (s->upkeep.sightings_trouble != NULL)
-        return causes_describe(ret_cause, "it takes no bans or unbans, because " SIGHTINGS_FILE " can't be used: %s",
+        return causes_describe(ret_cause, "it takes no bans or unbans, because sightings.db can't be used: %s",
                                s->upkeep.sightings_trouble);
     return s->upkeep.is_taxii_damaged &&
            causes_describe(ret_cause, "taxii.db is damaged, so TAXII subscribers get nothing");
@@ -397,8 +396,8 @@ static bool causes_file_is_unusable(const struct situation *s, struct cause *ret
 
 static bool causes_file_was_damaged(const struct situation *s, struct cause *ret_cause) {
     return s->upkeep.were_sightings_damaged &&
-           causes_describe(ret_cause, SIGHTINGS_FILE
-                           " was damaged, and has been made anew. Bans that the group has stay in force, "
+           causes_describe(ret_cause,
+                           "sightings.db was damaged, and has been made anew. Bans that the group has stay in force, "
                            "but may have lost their host, jail and step");
 }
 
@@ -413,19 +412,18 @@ static bool causes_backup_is_outdated(const struct situation *s, struct cause *r
 }
 
 static bool causes_host_lacks_room(const struct situation *s, struct cause *ret_cause) {
-    const struct fleet_fullness *fullest = &s->upkeep.fullest;
-    return fullest->percent >= HOST_ROOM_PERCENT &&
-           causes_describe(ret_cause,
-                           "the bans of %s fill %" PRIu64 " %% of their room, beyond which new ones are refused",
-                           fullest->host != NULL ? fullest->host : "all hosts", fullest->percent);
+    return s->upkeep.fullest.percent >= HOST_ROOM_PERCENT &&
+           causes_describe(
+               ret_cause, "the bans of %s fill %" PRIu64 " %% of their room, beyond which new ones are refused",
+               s->upkeep.fullest.host != NULL ? s->upkeep.fullest.host : "all hosts", s->upkeep.fullest.percent);
 }
 
 static bool causes_follower_is_failing(const struct situation *s, struct cause *ret_cause) {
     const struct followers_health *health = &s->upkeep.followers;
     if (health->failing == 0) return false;
-    ret_cause->about = health->visit->name.token;
+    ret_cause->about = health->name;
     const char *what = health->is_ahead ? FOLLOWERS_AHEAD : FOLLOWERS_STUCK;
-    return causes_describe(ret_cause, "%s at %s%s %s%s", health->visit->name.token, health->visit->name.address,
+    return causes_describe(ret_cause, "%s at %s%s %s%s", health->name, health->address,
                            health->failing > 1 ? ", not the only such follower," : "",
                            health->says != NULL ? "says: " : what, health->says != NULL ? health->says : "");
 }
@@ -441,13 +439,13 @@ static bool causes_host_is_silent(const struct situation *s, struct cause *ret_c
 }
 
 static bool causes_has_forgotten(const struct situation *s, struct cause *ret_cause) {
-    const struct follower_visit *keeper = s->upkeep.keeper;
+    const struct overrides_held *held = s->upkeep.held;
     char time[RFC3339_BYTES];
-    return keeper != NULL &&
+    return s->upkeep.keeper != NULL &&
            causes_describe(ret_cause,
                            "until %s, %s lets through what this member no longer knows of (%" PRIu64 " in all): %s",
-                           rfc3339_put(keeper->progress.held.until_s * 1000000, RFC3339_SECONDS, time),
-                           keeper->name.token, keeper->progress.held.kept, keeper->progress.held.names);
+                           rfc3339_put(held->until_s * 1000000, RFC3339_SECONDS, time), s->upkeep.keeper, held->kept,
+                           held->names);
 }
 
 /* At the same pace, half as much as is free leaves twice the member's age to act in. An archive by choice hears only of that. */

@@ -7,8 +7,9 @@
 #define DIAGNOSIS_CAUSES_H
 
 #include "diagnosis/upkeep.h"
+#include "publish/allow_book.h"
+#include "publish/overrides.h"
 #include "replica/replica.h"
-#include "sightings/fleet.h"
 #include "text/text.h"
 
 struct clock_guard;
@@ -64,9 +65,14 @@ struct situation {
         const char *sightings_trouble; /* NULL: none */
         const char *outdated_backup;   /* likewise */
         bool were_sightings_damaged, are_tokens_unusable, is_taxii_damaged, has_backup_failed;
-        struct fleet_fullness fullest;
+        struct {
+            const char *host; /* NULL: all of them together */
+            uint64_t percent; /* of the room for sightings */
+        } fullest;
         struct followers_health followers;
-        const struct follower_visit *keeper; /* NULL: no host keeps anything */
+        const char
+            *keeper; /* the host that keeps the most of what this member has forgotten; NULL: none keeps anything */
+        const struct overrides_held *held; /* by that host */
         struct http_kept kept;
     } upkeep;
     struct {
@@ -74,8 +80,12 @@ struct situation {
         uint32_t lists;
         uint64_t orphaned, entries; /* of the first one's feed */
     } stale;
-    const struct own_allowlist *allowed; /* NULL except for the status */
-    uint64_t tls_from_us, tls_until_us;  /* of the API's certificate; 0 without one, and except for the status */
+    struct { /* zeros, except for the status */
+        uint32_t troubles;
+        const char *first;                /* a sentence about the most serious one */
+        const struct allow_entry *ending; /* NULL: none ends soon */
+    } allowed;
+    uint64_t tls_from_us, tls_until_us; /* of the API's certificate; 0 without one, and except for the status */
 };
 
 /* situation.c: these fill in what the replica knows. The first needs `now`, and the second also the first. */

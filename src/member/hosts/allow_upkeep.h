@@ -11,10 +11,10 @@
 
 #include "publish/allow_book.h"
 
-struct node;
+struct http;
 
 struct allow_upkeep {
-    bool is_open;
+    const char *commands; /* a path to credimus; NULL: nothing is renewed */
     uv_timer_t timer;
     uv_poll_t poll;
     int notices; /* of inotify; -1: the fleet's own tick has to do */
@@ -27,11 +27,7 @@ struct allow_upkeep {
     } renewals[2];
 };
 
-/* Once the server and the transport are open. */
-void allow_upkeep_begin(struct node *node);
-/* The link to this member is up. */
-void allow_upkeep_see(struct node *node, uint32_t member);
-/* Also if it has not begun. */
-void allow_upkeep_close(struct node *node);
+void allow_upkeep_open(struct http *http, const char *commands);
+void allow_upkeep_close(struct http *http);
 
 #endif

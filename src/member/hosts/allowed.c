@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/num.h"
+#include "hosts/hosts.h"
 #include "http/server/state.h"
 #include "publish/allowlist_packed.h"
 
@@ -14,7 +15,7 @@ static uint64_t allowed_now_s(const struct http *http) { return http_now(http).w
 /* Looking for the table costs a system call, and there may be thousands of entries. After a start, hosts get time to call. */
 static bool allowed_vouch(void *context, const struct allow_entry *entry) {
     struct http *http = context;
-    struct hosts *hosts = &http->hosts;
+    struct hosts *hosts = hosts_of(http);
     uint64_t now_s = allowed_now_s(http);
     if (entry->origin == ALLOW_FROM_PARTNER) {
         const struct roster *roster = replica_roster(http_replica(http));
@@ -29,8 +30,8 @@ static bool allowed_vouch(void *context, const struct allow_entry *entry) {
 }
 
 void allowed_open(struct http *http) {
-    http->hosts.fleet.allowed.vouches = allowed_vouch;
-    http->hosts.fleet.allowed.context = http;
+    hosts_of(http)->fleet.allowed.vouches = allowed_vouch;
+    hosts_of(http)->fleet.allowed.context = http;
 }
 
 /* Notes in the entries that their host has called, if that is news by a day. Returns whether any is. */
@@ -51,11 +52,11 @@ static bool allowed_stamp(struct http *http, struct allow_book *book) {
 /* The entries in memory come first, so that a full disk ends nothing. */
 static void allowed_renew_declared(struct http *http) {
     char trouble[ALLOW_TROUBLE_BYTES];
-    struct fleet *fleet = &http->hosts.fleet;
+    struct fleet *fleet = &hosts_of(http)->fleet;
     struct config_detail detail;
     struct allow_book book;
     int lock;
-    http->hosts.stamped = allowed_now_s(http) / ALLOWED_STAMP_EVERY_S;
+    hosts_of(http)->stamped = allowed_now_s(http) / ALLOWED_STAMP_EVERY_S;
     if (!allowed_stamp(http, &fleet->allowed.books[ALLOW_BOOK_DECLARED].book) || fleet->directory == NULL ||
         allow_book_lock(fleet->directory, false, &lock, &detail) != STATUS_OK)
         return;
@@ -69,8 +70,8 @@ static void allowed_renew_declared(struct http *http) {
 }
 
 struct own_allowlist *allowed_look(struct http *http) {
-    struct fleet *fleet = &http->hosts.fleet;
-    if (http->hosts.stamped != allowed_now_s(http) / ALLOWED_STAMP_EVERY_S) allowed_renew_declared(http);
+    struct fleet *fleet = &hosts_of(http)->fleet;
+    if (hosts_of(http)->stamped != allowed_now_s(http) / ALLOWED_STAMP_EVERY_S) allowed_renew_declared(http);
     (void)own_allowlist_look(&fleet->allowed, fleet->directory, allowed_now_s(http));
     if (fleet->allowed.has_changed) hosts_wake(http, 0);
     return &fleet->allowed;
@@ -83,7 +84,7 @@ void allowed_handle(struct request *request) {
 }
 
 static void allowed_see(struct http *http, const struct allow_holder *holder, const char *address) {
-    struct fleet *fleet = &http->hosts.fleet;
+    struct fleet *fleet = &hosts_of(http)->fleet;
     if (fleet->allowed.changes == 0) (void)allowed_look(http);
     if (!allow_fleet_see(&fleet->allowed, &fleet->filter, holder, address, allowed_now_s(http))) return;
     node_log(LOG_INFO, "%s is allowed from now on, as an address of the %s %s", address,
@@ -91,22 +92,21 @@ static void allowed_see(struct http *http, const struct allow_holder *holder, co
     hosts_wake(http, 0);
 }
 
-/* Behind a proxy the address is the proxy's, and a header can say anything. */
-void allowed_see_host(const struct request *request, const struct api_token *token) {
-    char address[INET6_ADDRSTRLEN];
+void allowed_see_host(struct http *http, const struct api_token *token, const char *address) {
     const struct api_token copy = *token; /* a look may replace the table */
     const struct allow_holder host = allow_fleet_host(&copy);
-    (void)host_records_hear(request->http, &copy);
-    if (!request->is_proxied && caller_spell_address(request, address) != NULL)
-        allowed_see(request->http, &host, address);
+    (void)host_records_hear(http, &copy);
+    if (address != NULL) allowed_see(http, &host, address);
 }
 
-void http_see_partner(struct http *http, uint32_t member, const char *name, const char *address) {
-    const struct allow_holder partner = allow_fleet_partner(member, name);
-    allowed_see(http, &partner, address);
+void allowed_see_visitor(struct http *http, const struct service_visitor *visitor) {
+    if (visitor->token == NULL) {
+        const struct allow_holder partner = allow_fleet_partner(visitor->member, visitor->name);
+        allowed_see(http, &partner, visitor->address);
+    } else if (allow_fleet_is_host(visitor->token)) {
+        allowed_see_host(http, visitor->token, visitor->address);
+    }
 }
-
-const struct own_allowlist *http_allowed(struct http *http) { return allowed_look(http); }
 
 /* Declarations. */
 
@@ -145,7 +145,7 @@ void allowed_recall(struct http *http, const struct api_token *token, struct tex
 enum status allowed_declare(struct http *http, const struct api_token *token, const struct allow_wish *wish,
                             struct text *answer, struct config_detail *ret_detail) {
     char trouble[ALLOW_TROUBLE_BYTES];
-    struct fleet *fleet = &http->hosts.fleet;
+    struct fleet *fleet = &hosts_of(http)->fleet;
     const struct allow_holder host = allow_fleet_host(token);
     struct allow_book book;
     int lock;

@@ -7,6 +7,7 @@
 
 struct http;
 struct request;
+struct service_visitor;
 
 /* Once the fleet is open. */
 void allowed_open(struct http *http);
@@ -14,8 +15,10 @@ void allowed_open(struct http *http);
 struct own_allowlist *allowed_look(struct http *http);
 /* GET /v1/allowed, for feeds, which must not report what the member allows. */
 void allowed_handle(struct request *request);
-/* The request comes from the machine that has this token. */
-void allowed_see_host(const struct request *request, const struct api_token *token);
+/* The machine that has this token has called, from this address; NULL: an unknown one. */
+void allowed_see_host(struct http *http, const struct api_token *token, const char *address);
+/* Allows the address of a host or a partner. */
+void allowed_see_visitor(struct http *http, const struct service_visitor *visitor);
 /* Stores what a host with a valid token declares, and begins the answer's JSON. */
 enum status allowed_declare(struct http *http, const struct api_token *token, const struct allow_wish *wish,
                             struct text *answer, struct config_detail *ret_detail) MUST_USE;

@@ -4,6 +4,7 @@
 
 #include "api/render.h"
 #include "codec/rfc3339.h"
+#include "hosts/hosts.h"
 #include "http/server/state.h"
 
 /* A host that waits for changes comes back every 20 seconds. After a start, all have called within the second span. */
@@ -25,7 +26,7 @@ static bool applied_is_silent(struct http *http, const struct follower_visit *vi
 
 /* NULL unless that slot has a host of the request's topic. */
 static const struct follower_visit *applied_host_at(struct request *request, size_t slot) {
-    const struct follower_visit *visit = http_followers(request->http)->slots[slot];
+    const struct follower_visit *visit = hosts_of(request->http)->followers.slots[slot];
     return visit != NULL && visit->is_host && strcmp(visit->name.topic, request->topic) == 0 ? visit : NULL;
 }
 
@@ -53,7 +54,7 @@ static enum applied_state applied_judge(struct http *http, const struct own_topi
 void applied_put_missing(struct text *text, struct request *request, bool is_blocked) {
     static const char *const names[] = {"silent", "silent", NULL, "keeps", "behind"};
     struct http *http = request->http;
-    const struct own_topic *topic = own_lists_find(&http->hosts.fleet.own, slice_of_text(request->topic));
+    const struct own_topic *topic = own_lists_find(&hosts_of(http)->fleet.own, slice_of_text(request->topic));
     const struct token_table *table = caller_table(http);
     const struct replica_time now = http_now(http);
     uint8_t states[TOKENS_MAX] = {APPLIED_UNKNOWN};
@@ -87,7 +88,7 @@ void applied_put_missing(struct text *text, struct request *request, bool is_blo
 const struct follower_visit *applied_find_keeper(struct http *http) {
     const struct follower_visit *most = NULL;
     for (size_t i = 0; i < APPLIED_NAMED_VISITS; i++) {
-        const struct follower_visit *visit = http_followers(http)->slots[i];
+        const struct follower_visit *visit = hosts_of(http)->followers.slots[i];
         if (visit != NULL && visit->progress.held.kept > (most != NULL ? most->progress.held.kept : 0) &&
             !applied_is_silent(http, visit))
             most = visit;

@@ -3,6 +3,7 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "hosts/applied.h"
+#include "hosts/hosts.h"
 #include "http/contents.h"
 #include "http/server/state.h"
 #include "machine/topic_reads.h"
@@ -31,7 +32,7 @@ static bool bans_is_host_of(const struct api_token *token, const char *topic) {
 static bool bans_has_hosts(struct request *request) {
     const struct token_table *table = caller_table(request->http);
     uint64_t now_us = http_now(request->http).wall_us;
-    for (const struct own_topic *own = request->http->hosts.fleet.own.first; own != NULL; own = own->next)
+    for (const struct own_topic *own = hosts_of(request->http)->fleet.own.first; own != NULL; own = own->next)
         if (strcmp(own->name, request->topic) == 0) return true;
     for (uint32_t i = 0; i < table->count; i++)
         if (bans_is_host_of(&table->at[i], request->topic) && token_state_at(&table->at[i], now_us) == TOKEN_VALID)
@@ -59,7 +60,8 @@ static void bans_name_public_lists(struct request *request, struct blocking_list
     for (uint32_t i = 0; i < machine_subject(machine, index).reports && listing->public_lists[0] == '\0'; i++) {
         machine_subject_report(machine, index, i, &report);
         if (report.member != search.member || report.ratios[0] <= 0) continue;
-        const struct source_page *page = source_book_find(&request->http->sources.book, name.topic, report.tag);
+        const struct source_page *page =
+            source_book_find(&hosts_of(request->http)->sources.book, name.topic, report.tag);
         if (page == NULL || page->last.lists_count == 0) continue;
         struct slice content = contents_find(http_index(request->http), &search, report.tag);
         const struct slice names =
@@ -73,7 +75,7 @@ static void bans_name_public_lists(struct request *request, struct blocking_list
 }
 
 static bool bans_explain_lines(struct request *request, const struct fleet_blocking *blocking) {
-    struct bans_run *run = &request->bans;
+    struct bans_run *run = &hosts_part(request)->bans;
     for (uint32_t i = 0; i < BANS_PORTION && run->rest.bytes > 0; i++) {
         struct subject subject;
         struct blocking answer;
@@ -92,11 +94,11 @@ static bool bans_explain_lines(struct request *request, const struct fleet_block
 
 /* The handler has found the topic in this turn. */
 static bool bans_portion(struct request *request) {
-    struct bans_run *run = &request->bans;
+    struct bans_run *run = &hosts_part(request)->bans;
     struct machine_topic topic;
     struct fleet_blocking blocking;
     MUST(machine_find_topic(http_machine(request->http), slice_of_text(request->topic), &topic));
-    fleet_blocking_open(&blocking, &request->http->hosts.fleet, &topic.record,
+    fleet_blocking_open(&blocking, &hosts_of(request->http)->fleet, &topic.record,
                         bans_has_hosts(request) ? own_lists_open(request) : NULL);
     bool is_done =
         run->survey != NULL ? ban_survey_work(run->survey, &blocking) : bans_explain_lines(request, &blocking);
@@ -106,7 +108,7 @@ static bool bans_portion(struct request *request) {
 
 /* False: the request waits for the own list, or is answered. */
 static bool bans_begin(struct request *request) {
-    struct bans_run *run = &request->bans;
+    struct bans_run *run = &hosts_part(request)->bans;
     struct refusal refusal;
     const struct slice lines =
         request->subject != NULL ? slice_of_text(request->subject) : slice_of(request->body, request->body_bytes);
@@ -129,7 +131,7 @@ static bool bans_begin(struct request *request) {
 }
 
 static void bans_answer(struct request *request) {
-    struct bans_run *run = &request->bans;
+    struct bans_run *run = &hosts_part(request)->bans;
     struct text text = {0};
     if (bans_is_too_long(run)) {
         answer_sentence(request, STATUS_TOO_LARGE,
@@ -143,7 +145,7 @@ static void bans_answer(struct request *request) {
         ban_survey_put(run->survey, &text);
         /* A host could tell from it what single partners report. */
         if (!request->caller.is_for_lists)
-            benefit_put(&request->http->hosts.fleet.benefit, slice_of_text(request->topic),
+            benefit_put(&hosts_of(request->http)->fleet.benefit, slice_of_text(request->topic),
                         http_now(request->http).wall_us / 1000000, &text);
     } else {
         text_put_text(&text, ", \"subjects\": [");
@@ -158,7 +160,7 @@ static void bans_answer(struct request *request) {
 
 /* Whoever asks about one address may be locked out, and does not wait for the long reads. */
 void bans_handle(struct request *request) {
-    const struct bans_run *run = &request->bans;
+    const struct bans_run *run = &hosts_part(request)->bans;
     struct machine_topic topic;
     bool is_first = !request->is_long_read;
     if (!topics_find_kind(request, MODE_POOL, &topic)) return;

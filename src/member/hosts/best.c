@@ -3,6 +3,7 @@
 
 #include "base/num.h"
 #include "crypto/sha256.h"
+#include "hosts/hosts.h"
 #include "http/server/state.h"
 
 /* Subjects and reports; a few milliseconds. */
@@ -38,7 +39,7 @@ static void best_hear(struct http *http, uint64_t index, struct best_heard *ret_
         for (uint32_t i = 0; i < subject.reports; i++) {
             machine_subject_report(machine, index, i, &report);
             if ((report.member != http->self) != wants_others || report.ratios[0] <= 0) continue;
-            bool is_common = source_book_is_common(&http->sources.book, subject.name.topic, report.tag);
+            bool is_common = source_book_is_common(&hosts_of(http)->sources.book, subject.name.topic, report.tag);
             if (!wants_others && !is_common)
                 ret_heard->is_own = true;
             else if (!wants_others || !is_common || !member_set_has(&ret_heard->voices, http->self))
@@ -65,7 +66,7 @@ void best_note_report(struct http *http, const struct item_tell *tell) {
     struct slice topic = has_row ? machine_subject(machine, row).name.topic : tell->subject.topic;
     if (!best_is_list(machine, topic)) return;
     sha256_of(tell->observation, &tag);
-    if (source_book_is_common(&http->sources.book, topic, tag.bytes)) return;
+    if (source_book_is_common(&hosts_of(http)->sources.book, topic, tag.bytes)) return;
     if (!moves_meet(&index->store, &tell->question) || !has_row) return;
     best_hear(http, row, &heard);
     if (member_set_has(&heard.voices, http->self)) {

@@ -10,6 +10,7 @@
 #include "crypto/sha256.h"
 #include "home/token_file.h"
 #include "hosts/allowed.h"
+#include "hosts/hosts.h"
 #include "http/server/state.h"
 
 /* More addresses than a host may declare, since private ones don't count. */
@@ -94,7 +95,7 @@ static bool enrolment_would_cut_off(struct request *request, const struct api_to
 static void enrolment_note(struct request *request, const struct api_token *token,
                            const struct enrolment_body *body) {
     struct http *http = request->http;
-    if (host_records_find(http, &token->hash) == NULL) followers_forget(http_followers(http), token->name);
+    if (host_records_find(http, &token->hash) == NULL) followers_forget(&hosts_of(http)->followers, token->name);
     struct host_record *record = host_records_hear(http, token);
     host_record_note_caller(record, body->machine, record->heard_us);
     record->enrolled_us = record->heard_us;
@@ -108,13 +109,14 @@ static enum status enrolment_allow(struct request *request, const struct api_tok
                                    struct config_detail *ret_detail) {
     struct http *http = request->http;
     http->tokens_seen = NULL;
-    http->hosts.tokens = caller_table(http);
+    hosts_of(http)->tokens = caller_table(http);
     const struct api_token *caller = caller_identify(request);
     bool is_on_host = caller != NULL && caller->role == ROLE_ENROL;
+    char address[INET6_ADDRSTRLEN];
     struct allow_wish wish = body->wish;
     wish.has_line = true;
     enrolment_note(request, token, body);
-    if (is_on_host) allowed_see_host(request, token);
+    if (is_on_host) allowed_see_host(http, token, caller_spell_own_address(request, address));
     if (body->declares) TRY(allowed_declare(http, token, &wish, answer, ret_detail));
     text_put_text(answer, body->declares ? "}\n" : "{}\n");
     return STATUS_OK;
@@ -125,7 +127,7 @@ static void enrolment_store(struct request *request, const struct api_token *tok
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail = {"this member has no directory for tokens"};
     struct text text = {0};
-    const char *directory = request->http->hosts.fleet.directory;
+    const char *directory = hosts_of(request->http)->fleet.directory;
     enum status status =
         directory != NULL ? config_path(directory, TOKENS_FILE, path, sizeof path) : STATUS_NOT_FOUND;
     if (status == STATUS_OK) status = token_file_enrol(path, token, body->replaces != 0, &detail);
@@ -151,7 +153,7 @@ void enrolment_handle(struct request *request) {
                               .created_us = http_now(request->http).wall_us,
                               .topics = {1, {TOPIC_THREATS}}};
     struct enrolment_body body = {0};
-    memcpy(token.name, request->hosts.name, sizeof token.name);
+    memcpy(token.name, hosts_part(request)->hosts.name, sizeof token.name);
     if (caller == NULL) {
         answer_status(request, STATUS_UNAUTHORIZED, NULL);
     } else if (!token_name_valid(token.name)) {
@@ -197,7 +199,7 @@ static enum status enrolment_declare_again(struct request *request, const struct
     if (paid_until_us - record->heard_us >= (uint64_t)ENROLMENT_CHANGES_AT_ONCE * ENROLMENT_CHANGE_EVERY_US)
         return STATUS_TOO_OFTEN;
     record->changes_paid_until_us = paid_until_us + ENROLMENT_CHANGE_EVERY_US;
-    if (request->http->hosts.fleet.directory == NULL ||
+    if (hosts_of(request->http)->fleet.directory == NULL ||
         allowed_declare(request->http, token, wish, answer, &detail) != STATUS_OK)
         return STATUS_BUSY;
     record->declared = digest;

@@ -8,6 +8,7 @@
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
 #include "hosts/applied.h"
+#include "hosts/hosts.h"
 #include "http/metrics.h"
 #include "http/server/state.h"
 #include "wire/lists/delta.h"
@@ -63,7 +64,7 @@ static struct follower_name followers_name_of(const struct request *request) {
 static struct follower_visit *followers_visit_of(const struct request *request) {
     const struct replica_time now = http_now(request->http);
     const struct follower_name name = followers_name_of(request);
-    struct follower_visit *visit = followers_slot_of(http_followers(request->http), &name);
+    struct follower_visit *visit = followers_slot_of(&hosts_of(request->http)->followers, &name);
     if (visit->visits++ == 0) visit->first_us = now.wall_us;
     visit->last_us = now.wall_us;
     visit->last_mono_us = now.mono_us;
@@ -85,7 +86,7 @@ bool followers_lacks_list(struct http *http, const struct follower_visit *visit)
 }
 
 static bool followers_lacks_own(struct http *http, const struct follower_visit *visit) {
-    const struct own_topic *topic = own_lists_find(&http->hosts.fleet.own, slice_of_text(visit->name.topic));
+    const struct own_topic *topic = own_lists_find(&hosts_of(http)->fleet.own, slice_of_text(visit->name.topic));
     return !visit->progress.is_applied || topic == NULL || visit->own_position != topic->shown ||
            visit->overrides_position != own_overrides_position(&topic->overrides);
 }
@@ -117,15 +118,15 @@ void followers_note(const struct request *request) {
 
 void followers_note_own(const struct request *request) {
     struct follower_visit *visit = followers_visit_of(request);
-    bool has_moved =
-        visit->own_position != request->delta.since || visit->overrides_position != request->own.overrides_since;
+    bool has_moved = visit->own_position != request->delta.since ||
+                     visit->overrides_position != hosts_part(request)->own.overrides_since;
     visit->is_host = true;
     visit->own_position = request->delta.since;
-    visit->overrides_position = request->own.overrides_since;
+    visit->overrides_position = hosts_part(request)->own.overrides_since;
     visit->own_mono_us = http_now(request->http).mono_us;
-    visit->progress = request->own_wanted.progress;
+    visit->progress = hosts_part(request)->own_wanted.progress;
     applied_note(visit);
-    benefit_add(&request->http->hosts.fleet.benefit, slice_of_text(request->topic), BENEFIT_DROPPED,
+    benefit_add(&hosts_of(request->http)->fleet.benefit, slice_of_text(request->topic), BENEFIT_DROPPED,
                 drop_counter_advance(&visit->drops, visit->progress.dropped_packets), visit->last_us / 1000000);
     visit->height = num_max_u64(visit->height, visit->progress.height);
     visit->own_stalled_us =
@@ -191,15 +192,19 @@ bool followers_is_stuck(struct http *http, const struct follower_visit *visit) {
             followers_is_host(visit));
 }
 
+/* `named` is the one that the health names so far. */
 static void followers_look_at_failing(struct http *http, const struct token_table *table,
-                                      const struct follower_visit *visit, struct followers_health *health) {
+                                      const struct follower_visit *visit, struct follower_name *named,
+                                      struct followers_health *health) {
     if (http_now(http).mono_us - visit->last_mono_us > FOLLOWERS_GONE_US ||
         (followers_trouble(visit) == NULL && !followers_is_stuck(http, visit)))
         return;
     const struct api_token *token = caller_token_named(http, table, visit->name.token);
     if (token == NULL || token->revoked_us != 0) return;
-    if (health->failing++ > 0 && memcmp(&health->visit->name, &visit->name, sizeof visit->name) < 0) return;
-    health->visit = visit;
+    if (health->failing++ > 0 && memcmp(named, &visit->name, sizeof visit->name) < 0) return;
+    *named = visit->name;
+    health->name = visit->name.token;
+    health->address = visit->name.address;
     health->says = followers_trouble(visit);
     health->is_ahead = followers_is_ahead(http, visit);
 }
@@ -220,11 +225,12 @@ static void followers_look_at_silent(struct http *http, const struct api_token *
 struct followers_health followers_look(struct http *http) {
     const struct token_table *table = caller_table(http);
     struct followers_health health = {0};
+    struct follower_name named = {0};
     uint64_t heard_us[TOKENS_MAX] = {0};
     for (size_t i = 0; i < (size_t)FOLLOWERS_SET_SLOTS * FOLLOWERS_NAMED_SETS; i++) {
-        const struct follower_visit *visit = http_followers(http)->slots[i];
+        const struct follower_visit *visit = hosts_of(http)->followers.slots[i];
         if (visit == NULL) continue;
-        followers_look_at_failing(http, table, visit, &health);
+        followers_look_at_failing(http, table, visit, &named, &health);
         for (uint32_t t = 0; visit->is_host && t < table->count; t++)
             if (strcmp(table->at[t].name, visit->name.token) == 0)
                 heard_us[t] = num_max_u64(heard_us[t], visit->last_mono_us);
@@ -273,7 +279,7 @@ static void followers_put_one(struct text *text, struct http *http, const struct
 }
 
 void followers_handle(struct request *request) {
-    const struct followers *followers = http_followers(request->http);
+    const struct followers *followers = &hosts_of(request->http)->followers;
     struct text text = {0};
     size_t count;
     const struct follower_visit **visits = followers_sorted(followers, &count);
@@ -313,7 +319,7 @@ static void followers_put_last_visits(struct text *text, struct http *http, cons
 void followers_put_metrics(struct text *text, struct http *http) {
     uint64_t states[FOLLOWER_STATES] = {0};
     size_t count;
-    const struct follower_visit **visits = followers_sorted(http_followers(http), &count);
+    const struct follower_visit **visits = followers_sorted(&hosts_of(http)->followers, &count);
     metrics_put_head(text, "followers", "gauge", "Followers of a list, by what their last visit showed.");
     for (size_t i = 0; i < count; i++) {
         const char *topic = visits[i]->name.topic;

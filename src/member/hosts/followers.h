@@ -7,11 +7,51 @@
 #ifndef HOSTS_FOLLOWERS_H
 #define HOSTS_FOLLOWERS_H
 
+#include <netinet/in.h>
+
 #include "diagnosis/upkeep.h"
+#include "publish/overrides.h"
+#include "sightings/benefit.h"
 #include "text/text.h"
 
 struct http;
 struct request;
+
+struct follower_name {
+    char topic[TOPIC_NAME_BYTES_MAX + 1];
+    char token[TOKEN_NAME_BYTES_MAX + 1]; /* empty: none */
+    char address[INET6_ADDRSTRLEN];       /* empty: unknown */
+};
+
+enum { FOLLOWER_TROUBLE_BYTES = 256 };
+
+struct follower_progress {
+    uint64_t height, dropped_packets;
+    bool is_applied;                      /* its outlets have all that it has fetched */
+    char trouble[FOLLOWER_TROUBLE_BYTES]; /* printable ASCII; empty: none */
+    struct overrides_held held;
+};
+
+struct follower_visit {
+    struct follower_name name; /* filled up with zeros */
+    uint64_t height;
+    uint64_t first_us; /* by the wall clock */
+    uint64_t last_us;
+    uint64_t last_mono_us;
+    uint64_t visits;
+    /* Of its last request for the group's list. */
+    uint64_t asked_height, list_mono_us;
+    char unapplied[FOLLOWER_TROUBLE_BYTES]; /* its header, as printable ASCII; empty: none */
+    /* Monotonic: the first of its requests that have found it lacking, and no further than the one before; 0: there is none. */
+    uint64_t list_stalled_us, own_stalled_us;
+    /* Of its last request for the own list. */
+    bool is_host; /* there was one */
+    uint64_t own_position, overrides_position;
+    uint64_t applied_position, applied_overrides; /* the last that its outlets had */
+    uint64_t own_mono_us;
+    struct follower_progress progress;
+    struct drop_counter drops;
+};
 
 /* A follower has a slot in one set, which its hash chooses. */
 enum { FOLLOWERS_SET_SLOTS = 16, FOLLOWERS_NAMED_SETS = 512, FOLLOWERS_ANONYMOUS_SETS = 128 };

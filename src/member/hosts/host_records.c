@@ -7,6 +7,7 @@
 #include "base/num.h"
 #include "health/member_health.h"
 #include "hosts/allowed.h"
+#include "hosts/hosts.h"
 #include "http/server/state.h"
 #include "text/array.h"
 
@@ -30,7 +31,7 @@ static struct host_record *host_records_of(const struct host_records *records, c
 }
 
 const struct host_record *host_records_find(const struct http *http, const struct hash *token) {
-    return host_records_of(&http->hosts.records, token);
+    return host_records_of(&hosts_of(http)->records, token);
 }
 
 static struct host_record *host_records_make_room(struct host_records *records) {
@@ -45,9 +46,9 @@ static struct host_record *host_records_make_room(struct host_records *records) 
 }
 
 struct host_record *host_records_hear(struct http *http, const struct api_token *token) {
-    struct host_record *record = host_records_of(&http->hosts.records, &token->hash);
+    struct host_record *record = host_records_of(&hosts_of(http)->records, &token->hash);
     if (record == NULL) {
-        record = host_records_make_room(&http->hosts.records);
+        record = host_records_make_room(&hosts_of(http)->records);
         *record = (struct host_record){.token = token->hash};
     }
     record->heard_us = http_now(http).mono_us;
@@ -90,7 +91,7 @@ bool host_records_is_elsewhere(const struct request *request, const struct api_t
     (void)caller_spell_address(request, caller);
     bool is_other = is_alive && host_records_is_other(record->enrolled_from, caller, addresses, count);
     for (size_t i = 0; i < FOLLOWERS_MAX; i++) {
-        const struct follower_visit *visit = http_followers(request->http)->slots[i];
+        const struct follower_visit *visit = hosts_of(request->http)->followers.slots[i];
         if (visit == NULL || now_us - visit->last_mono_us > HOST_ALIVE_US ||
             strcmp(visit->name.token, token->name) != 0)
             continue;
@@ -144,7 +145,7 @@ static size_t host_rows_gather(struct http *http, struct host_row ret_rows[TOKEN
             ret_rows[count++] = (struct host_row){.token = token};
     array_sort(ret_rows, count, sizeof *ret_rows, host_row_compare_names);
     for (size_t i = 0; i < FOLLOWERS_MAX; i++) {
-        const struct follower_visit *visit = http_followers(http)->slots[i];
+        const struct follower_visit *visit = hosts_of(http)->followers.slots[i];
         struct host_row *row = visit != NULL ? host_row_named(ret_rows, count, visit->name.token) : NULL;
         if (row != NULL && (row->visit == NULL || row->visit->last_mono_us < visit->last_mono_us)) row->visit = visit;
     }
@@ -233,7 +234,7 @@ static void host_row_put_time(struct text *text, const char *name, uint64_t time
 }
 
 static void host_row_put(struct text *text, struct http *http, const struct host_row *row) {
-    const struct sighting_host *bans = sightings_find_host(http->hosts.fleet.record, row->token->name);
+    const struct sighting_host *bans = sightings_find_host(hosts_of(http)->fleet.record, row->token->name);
     const struct follower_visit *visit = row->visit;
     text_format(text, "{\"name\": \"%s\"", row->token->name);
     host_row_put_state(text, http, row);

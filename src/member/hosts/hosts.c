@@ -16,9 +16,10 @@
 /* The timer. */
 
 static void hosts_on_timer(uv_timer_t *timer);
+static void hosts_resume(struct request *request);
 
 void hosts_wake(struct http *http, uint64_t wait_ms) {
-    if (!http->is_closing) (void)uv_timer_start(&http->hosts.timer, hosts_on_timer, wait_ms, 0);
+    if (!http->is_closing) (void)uv_timer_start(&hosts_of(http)->timer, hosts_on_timer, wait_ms, 0);
 }
 
 static void hosts_refuse_unusable(struct request *request) {
@@ -28,12 +29,12 @@ static void hosts_refuse_unusable(struct request *request) {
 
 /* True if any request was answered. */
 static bool hosts_commit(struct http *http) {
-    if (!sightings_is_dirty(http->hosts.fleet.record)) return false;
-    bool is_durable = sightings_commit(http->hosts.fleet.record), is_any = false;
+    if (!sightings_is_dirty(hosts_of(http)->fleet.record)) return false;
+    bool is_durable = sightings_commit(hosts_of(http)->fleet.record), is_any = false;
     for (struct request *request = http->writes.first; request != NULL; request = request->next) {
-        if (!request->hosts.awaits_record || request->is_answered) continue;
+        if (request->resume != hosts_resume || request->is_answered) continue;
         if (is_durable)
-            answer_json(request, MHD_HTTP_OK, &request->hosts.answer);
+            answer_json(request, MHD_HTTP_OK, &hosts_part(request)->hosts.answer);
         else
             hosts_refuse_unusable(request);
         is_any = http->has_news = true;
@@ -41,13 +42,14 @@ static bool hosts_commit(struct http *http) {
     return is_any;
 }
 
-void hosts_resume(struct request *request) {
+/* The timer answers a request that awaits the record, unless it is late. */
+static void hosts_resume(struct request *request) {
     if (request->is_late) (void)hosts_commit(request->http);
 }
 
 static void hosts_on_timer(uv_timer_t *timer) {
     struct http *http = timer->data;
-    struct fleet *fleet = &http->hosts.fleet;
+    struct fleet *fleet = &hosts_of(http)->fleet;
     bool has_answers = hosts_commit(http);
     hosts_wake(http, fleet_work(fleet));
     http->has_news_for_reads |= fleet->own.has_news;
@@ -56,7 +58,7 @@ static void hosts_on_timer(uv_timer_t *timer) {
 }
 
 void hosts_on_commit(struct http *http) {
-    if (fleet_is_due(&http->hosts.fleet)) hosts_wake(http, 0);
+    if (fleet_is_due(&hosts_of(http)->fleet)) hosts_wake(http, 0);
 }
 
 /* The fleet's ports. */
@@ -85,7 +87,7 @@ static enum status hosts_port_submit(void *context, struct replica_time now, con
 
 static void hosts_port_submitted(void *context, uint64_t count) { submitting_end(context, count); }
 
-void hosts_open(struct http *http, const char *directory) {
+void hosts_open(struct http *http) {
     const struct fleet_ports ports = {.context = http,
                                       .self = http->self,
                                       .replica = hosts_port_replica,
@@ -93,35 +95,34 @@ void hosts_open(struct http *http, const char *directory) {
                                       .may_submit = hosts_port_may_submit,
                                       .submit = hosts_port_submit,
                                       .submitted = hosts_port_submitted};
-    fleet_open(&http->hosts.fleet, &ports, sightings_open(directory, NULL), directory);
+    fleet_open(&hosts_of(http)->fleet, &ports, sightings_open(http->directory, NULL), http->directory);
     allowed_open(http);
-    http->hosts.timer.data = http;
     hosts_wake(http, 1);
 }
 
 /* Arguments. */
 
 static enum status hosts_take_for(struct request *request, const char *value) {
-    request->hosts.is_auto = strcmp(value, "auto") == 0;
-    request->hosts.for_s = SIGHTING_FOR_DEFAULT_S;
-    if (request->hosts.is_auto) return STATUS_OK;
-    TRY(form_read_number(slice_of_text(value), UINT32_MAX, &request->hosts.for_s));
-    return request->hosts.for_s > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+    hosts_part(request)->hosts.is_auto = strcmp(value, "auto") == 0;
+    hosts_part(request)->hosts.for_s = SIGHTING_FOR_DEFAULT_S;
+    if (hosts_part(request)->hosts.is_auto) return STATUS_OK;
+    TRY(form_read_number(slice_of_text(value), UINT32_MAX, &hosts_part(request)->hosts.for_s));
+    return hosts_part(request)->hosts.for_s > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 static enum status hosts_take_ipv6(struct request *request, const char *value) {
     uint64_t bits;
     TRY(form_read_number(slice_of_text(value), 128, &bits));
-    request->hosts.ipv6_bits = (uint8_t)bits;
+    hosts_part(request)->hosts.ipv6_bits = (uint8_t)bits;
     return bits >= SIGHTING_IPV6_BITS_MIN ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 static enum status hosts_take_forget(struct request *request, const char *value) {
-    return argument_take_bool(value, &request->hosts.forgets);
+    return argument_take_bool(value, &hosts_part(request)->hosts.forgets);
 }
 
 static enum status hosts_take_jails(struct request *request, const char *value) {
-    return argument_take_bool(value, &request->hosts.has_jails);
+    return argument_take_bool(value, &hosts_part(request)->hosts.has_jails);
 }
 
 const struct argument_kind hosts_jails = {hosts_take_jails, "true or false"};
@@ -132,14 +133,14 @@ const struct argument_kind hosts_ipv6 = {hosts_take_ipv6, "the length of a prefi
 enum status hosts_key(struct request *request, struct slice key, struct refusal *ret_refusal) {
     if (key.bytes > TOKEN_NAME_BYTES_MAX)
         return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "this is no token's name");
-    memcpy(request->hosts.name, key.data, key.bytes);
+    memcpy(hosts_part(request)->hosts.name, key.data, key.bytes);
     return STATUS_OK;
 }
 
 /* Requests. */
 
 bool hosts_have_record(struct request *request) {
-    if (fleet_load(&request->http->hosts.fleet)) return true;
+    if (fleet_load(&hosts_of(request->http)->fleet)) return true;
     hosts_refuse_unusable(request);
     return false;
 }
@@ -147,9 +148,9 @@ bool hosts_have_record(struct request *request) {
 static void hosts_answer_when_durable(struct request *request) {
     struct http *http = request->http;
     hosts_wake(http, 0);
-    request->hosts.awaits_record = true;
-    if (!sightings_is_dirty(http->hosts.fleet.record))
-        answer_json(request, MHD_HTTP_OK, &request->hosts.answer);
+    request->resume = hosts_resume;
+    if (!sightings_is_dirty(hosts_of(http)->fleet.record))
+        answer_json(request, MHD_HTTP_OK, &hosts_part(request)->hosts.answer);
     else if (!waiting_add(request, HTTP_WRITE_WAIT_MS))
         answer_sentence(request, STATUS_UNAVAILABLE,
                         "this has not reached the disk yet; it is safe to send it again");
@@ -199,21 +200,21 @@ void hosts_handle_sightings(struct request *request) {
     const struct fleet_report report = {
         .host = request->caller.name,
         .topic = &topic.record,
-        .for_s = request->hosts.for_s,
-        .ipv6_bits = request->hosts.ipv6_bits,
+        .for_s = hosts_part(request)->hosts.for_s,
+        .ipv6_bits = hosts_part(request)->hosts.ipv6_bits,
         .lines = slice_of(request->body, request->body_bytes),
-        .is_auto = request->hosts.is_auto,
-        .has_jails = request->hosts.has_jails,
+        .is_auto = hosts_part(request)->hosts.is_auto,
+        .has_jails = hosts_part(request)->hosts.has_jails,
         .ahead_us = http_clock_hear(request),
         .bounds = token->role == ROLE_REPORT ? token->bounds : (struct token_bounds){.area = UINT64_MAX}};
-    enum status status = fleet_take(&request->http->hosts.fleet, &report, &receipt, &refusal);
+    enum status status = fleet_take(&hosts_of(request->http)->fleet, &report, &receipt, &refusal);
     if (status != STATUS_OK) {
         hosts_refuse_lines(request, status, &refusal);
         return;
     }
-    text_put_text(&request->hosts.answer, "{");
-    hosts_put_receipt(&request->hosts.answer, &receipt);
-    text_format(&request->hosts.answer, ", \"for\": %" PRIu64 "}\n", receipt.for_s);
+    text_put_text(&hosts_part(request)->hosts.answer, "{");
+    hosts_put_receipt(&hosts_part(request)->hosts.answer, &receipt);
+    text_format(&hosts_part(request)->hosts.answer, ", \"for\": %" PRIu64 "}\n", receipt.for_s);
     request->submission.accepted = receipt.fates[SIGHTING_TAKEN];
     hosts_answer_when_durable(request);
 }
@@ -222,7 +223,7 @@ static void hosts_put_unbanned(void *context, const struct fleet_unbanned *unban
     static const char *const reasons[] = {
         [UNBAN_BAN] = "ban", [UNBAN_SOURCE] = "source", [UNBAN_GROUP] = "group", [UNBAN_OWN] = "halted"};
     struct request *request = context;
-    struct text *text = &request->hosts.answer;
+    struct text *text = &hosts_part(request)->hosts.answer;
     text_format(text, "%s{\"line\": %" PRIu64 ", \"subject\": ", request->submission.accepted++ > 0 ? ",\n" : "",
                 unbanned->line);
     text_put_string(text, subject_text(unbanned->subject));
@@ -243,7 +244,7 @@ void hosts_handle_unbans(struct request *request) {
     struct machine_topic topic;
     struct fleet_receipt receipt;
     struct refusal refusal;
-    struct text *text = &request->hosts.answer;
+    struct text *text = &hosts_part(request)->hosts.answer;
     const struct api_token *token = hosts_find_token(request);
     if (token == NULL || !topics_find_kind(request, MODE_POOL, &topic)) return;
     const struct fleet_unbans unbans = {.host = request->caller.name,
@@ -256,7 +257,7 @@ void hosts_handle_unbans(struct request *request) {
                                         .ahead_us = http_clock_hear(request)};
     text_put_text(text, "{\"unbans\": [");
     enum status status =
-        fleet_unban(&request->http->hosts.fleet, &unbans, hosts_put_unbanned, request, &receipt, &refusal);
+        fleet_unban(&hosts_of(request->http)->fleet, &unbans, hosts_put_unbanned, request, &receipt, &refusal);
     if (status != STATUS_OK) {
         hosts_refuse_lines(request, status, &refusal);
         return;
@@ -265,10 +266,6 @@ void hosts_handle_unbans(struct request *request) {
     hosts_put_receipt(text, &receipt);
     text_put_text(text, "}\n");
     hosts_answer_when_durable(request);
-}
-
-enum status hosts_hear_retraction(struct http *http, const struct item *item, struct refusal *ret_refusal) {
-    return fleet_hear_retraction(&http->hosts.fleet, item, ret_refusal);
 }
 
 enum { HOSTS_UNKNOWN_NAMED = 1000 };
@@ -290,20 +287,20 @@ static void hosts_put_unknown(void *context, const struct item_subject *name) {
 }
 
 void hosts_handle_take_back(struct request *request) {
-    struct sightings *record = request->http->hosts.fleet.record;
+    struct sightings *record = hosts_of(request->http)->fleet.record;
     if (!hosts_have_record(request)) return;
-    struct sighting_host *host = sightings_find_host(record, request->hosts.name);
-    if (host == NULL && !request->hosts.forgets) {
+    struct sighting_host *host = sightings_find_host(record, hosts_part(request)->hosts.name);
+    if (host == NULL && !hosts_part(request)->hosts.forgets) {
         answer_sentence(request, STATUS_NOT_FOUND, "this member has no record of sightings by a token of that name");
         return;
     }
-    request->submission.accepted = fleet_take_back(&request->http->hosts.fleet, request->hosts.name);
-    if (host != NULL && request->hosts.forgets) sightings_forget(record, host);
-    if (request->hosts.forgets && request->hosts.name[0] != '\0')
-        followers_forget(http_followers(request->http), request->hosts.name);
-    text_format(&request->hosts.answer, "{\"taken_back\": %" PRIu64, request->submission.accepted);
-    struct hosts_unknown unknown = {.answer = &request->hosts.answer};
-    hosts_each_unknown(&request->http->hosts.fleet, hosts_put_unknown, &unknown);
+    request->submission.accepted = fleet_take_back(&hosts_of(request->http)->fleet, hosts_part(request)->hosts.name);
+    if (host != NULL && hosts_part(request)->hosts.forgets) sightings_forget(record, host);
+    if (hosts_part(request)->hosts.forgets && hosts_part(request)->hosts.name[0] != '\0')
+        followers_forget(&hosts_of(request->http)->followers, hosts_part(request)->hosts.name);
+    text_format(&hosts_part(request)->hosts.answer, "{\"taken_back\": %" PRIu64, request->submission.accepted);
+    struct hosts_unknown unknown = {.answer = &hosts_part(request)->hosts.answer};
+    hosts_each_unknown(&hosts_of(request->http)->fleet, hosts_put_unknown, &unknown);
     if (unknown.count > 0) text_format(unknown.answer, "], \"count\": %" PRIu64 "}", unknown.count);
     text_put_text(unknown.answer, "}\n");
     hosts_answer_when_durable(request);
@@ -313,7 +310,7 @@ void hosts_handle_take_back(struct request *request) {
 
 /* Token names need no escaping, and there are no more hosts with refusals than tokens. */
 void hosts_put_metrics(struct text *text, const struct http *http) {
-    const struct fleet *fleet = &http->hosts.fleet;
+    const struct fleet *fleet = &hosts_of(http)->fleet;
     metrics_put_head(text, "host_over_bounds", "gauge",
                      "1 for each host that was refused for its bounds within an hour.");
     for (const struct sighting_host *host = sightings_hosts(fleet->record); host != NULL; host = host->next)

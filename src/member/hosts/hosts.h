@@ -1,12 +1,17 @@
-/* The routes by which the member's own hosts report, and the timer that drives their fleet (sightings/fleet.h). Private to this
+/* The state of the hosts' service, the routes by which the member's own hosts report, and the timer that drives their fleet
+ * (sightings/fleet.h). Private to this
  * room. */
 #ifndef HOSTS_HOSTS_H
 #define HOSTS_HOSTS_H
 
 #include <uv.h>
 
+#include "hosts/allow_upkeep.h"
+#include "hosts/bans.h"
 #include "hosts/host_records.h"
+#include "hosts/lists.h"
 #include "hosts/own_lists.h"
+#include "hosts/sources.h"
 #include "http/server/router.h"
 #include "sightings/fleet.h"
 
@@ -19,6 +24,11 @@ struct hosts {
     uint64_t tokens_s;
     uint64_t stamped; /* the last round in which the declarations of living hosts were renewed */
     struct host_records records;
+    struct followers followers;
+    struct sources sources;
+    struct lists lists;
+    struct allow_upkeep upkeep;
+    char allow_trouble[OWN_ALLOWLIST_SENTENCE_BYTES]; /* of the last situation */
 };
 
 /* Of one request. */
@@ -29,25 +39,36 @@ struct hosts_wanted {
     uint8_t ipv6_bits;
     char name[TOKEN_NAME_BYTES_MAX + 1];
     bool forgets;
-    bool awaits_record;
-    struct text answer; /* until then */
+    struct text answer; /* until the record is durable */
 };
 
-/* hosts.c. The server opens and closes the timer. */
-void hosts_open(struct http *http, const char *directory);
+struct hosts_request {
+    struct hosts_wanted hosts;
+    struct own_answer own;
+    struct own_wanted own_wanted;
+    struct lists_wanted list;
+    struct bans_run bans;
+};
+
+/* service.c, routes.c */
+struct hosts *hosts_of(const struct http *http);
+/* Only of a request to one of these routes. */
+struct hosts_request *hosts_part(const struct request *request);
+extern const struct route hosts_routes[];
+/* The timer holds the server until it is closed, with hosts_on_closed. */
+void hosts_open_timer(struct http *http, uv_timer_t *timer);
+void hosts_on_closed(uv_handle_t *handle);
+
+/* hosts.c. The service opens and closes the timer. */
+void hosts_open(struct http *http);
 void hosts_wake(struct http *http, uint64_t wait_ms);
 /* The ledger has been committed. */
 void hosts_on_commit(struct http *http);
-/* For a request that awaits the record. The timer answers it, unless it is late. */
-void hosts_resume(struct request *request);
 
 extern const struct argument_kind hosts_for, hosts_forget, hosts_ipv6, hosts_jails;
 route_key hosts_key;
 void hosts_handle_sightings(struct request *request);
 void hosts_handle_unbans(struct request *request);
-/* What the member keeps beside the state must not bring the report back. So a pending objection is withdrawn too, and the retraction
- * of a live ban is refused with STATUS_CONFLICT. */
-enum status hosts_hear_retraction(struct http *http, const struct item *item, struct refusal *ret_refusal) MUST_USE;
 void hosts_put_metrics(struct text *text, const struct http *http);
 void hosts_handle_take_back(struct request *request);
 /* False: it can't be used, and the request is answered. */

@@ -5,6 +5,7 @@
 #include "api/render.h"
 #include "belief/lists/witnesses.h"
 #include "home/token_file.h"
+#include "hosts/hosts.h"
 #include "hosts/sources.h"
 #include "http/server/state.h"
 
@@ -50,6 +51,6 @@ void invitation_handle(struct request *request) {
         return;
     }
     invitation_put_witnesses(&text, http_machine(request->http));
-    invitation_put_lists(&text, &request->http->sources.book);
+    invitation_put_lists(&text, &hosts_of(request->http)->sources.book);
     answer_json(request, MHD_HTTP_OK, &text);
 }

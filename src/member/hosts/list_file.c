@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "hosts/best.h"
+#include "hosts/hosts.h"
 #include "http/server/resource.h"
 #include "wire/line.h"
 
@@ -26,40 +27,44 @@ struct list_draft {
 /* Arguments. */
 
 static enum status list_file_take_format(struct request *request, const char *value) {
-    request->list.has_ranks = strcmp(value, "ranked") == 0;
-    request->list.is_raw = request->list.has_ranks || strcmp(value, "entries") == 0;
-    return request->list.is_raw || blocklist_choose_format(&request->list.choice, value) ? STATUS_OK
-                                                                                         : STATUS_BAD_VALUE;
+    hosts_part(request)->list.has_ranks = strcmp(value, "ranked") == 0;
+    request->wants_ranks = lists_wants_ranks(&hosts_part(request)->list);
+    hosts_part(request)->list.is_raw = hosts_part(request)->list.has_ranks || strcmp(value, "entries") == 0;
+    return hosts_part(request)->list.is_raw || blocklist_choose_format(&hosts_part(request)->list.choice, value)
+               ? STATUS_OK
+               : STATUS_BAD_VALUE;
 }
 
 static enum status list_file_take_type(struct request *request, const char *value) {
-    return blocklist_choose_type(&request->list.choice, value) ? STATUS_OK : STATUS_BAD_VALUE;
+    return blocklist_choose_type(&hosts_part(request)->list.choice, value) ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 static enum status list_file_take_support(struct request *request, const char *value) {
     uint64_t support;
     TRY(line_decimal(slice_of_text(value), &support));
     if (support > MEMBERS_MAX) return STATUS_BAD_VALUE;
-    request->list.choice.min_support = (uint32_t)support;
+    hosts_part(request)->list.choice.min_support = (uint32_t)support;
     return STATUS_OK;
 }
 
 static enum status list_file_take_disputed(struct request *request, const char *value) {
-    request->list.choice.takes_disputed = strcmp(value, "true") == 0;
-    return request->list.choice.takes_disputed || strcmp(value, "false") == 0 ? STATUS_OK : STATUS_BAD_VALUE;
+    hosts_part(request)->list.choice.takes_disputed = strcmp(value, "true") == 0;
+    return hosts_part(request)->list.choice.takes_disputed || strcmp(value, "false") == 0 ? STATUS_OK
+                                                                                          : STATUS_BAD_VALUE;
 }
 
 static enum status list_file_take_best(struct request *request, const char *value) {
     uint64_t best;
     TRY(line_decimal(slice_of_text(value), &best));
     if (best == 0 || best > UINT32_MAX) return STATUS_BAD_VALUE;
-    request->list.choice.best = (uint32_t)best;
+    hosts_part(request)->list.choice.best = (uint32_t)best;
+    request->wants_ranks = true;
     return STATUS_OK;
 }
 
 static enum status list_file_take_rank(struct request *request, const char *value) {
-    request->list.is_by_foresight = strcmp(value, "foresight") == 0;
-    return request->list.is_by_foresight || strcmp(value, "overlap") == 0 ? STATUS_OK : STATUS_BAD_VALUE;
+    hosts_part(request)->list.is_by_foresight = strcmp(value, "foresight") == 0;
+    return hosts_part(request)->list.is_by_foresight || strcmp(value, "overlap") == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 const struct argument_kind list_file_rank = {list_file_take_rank, "foresight or overlap"};
@@ -76,13 +81,13 @@ const struct argument_kind list_file_disputed = {list_file_take_disputed, "true 
 
 static struct list_file list_file_wanted(const struct request *request, const struct record_topic *topic) {
     char kind[TOPIC_NAME_BYTES_MAX + 80];
-    const struct blocklist_choice *choice = &request->list.choice;
+    const struct blocklist_choice *choice = &hosts_part(request)->list.choice;
     struct list_file file = {.root = topic->list, .height = machine_height(http_machine(request->http))};
-    (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d %d %u %d %u %d", request->topic,
-                   (unsigned)topic->terms.marking, request->list.is_raw, (unsigned)choice->format,
-                   blocklist_types(choice), choice->min_support, choice->takes_disputed,
-                   record_topic_has_covers(topic), topic->witnesses, request->list.has_ranks, choice->best,
-                   request->list.is_by_foresight && lists_wants_ranks(&request->list));
+    (void)snprintf(
+        kind, sizeof kind, "%s %u %d %u %u %u %d %d %u %d %u %d", request->topic, (unsigned)topic->terms.marking,
+        hosts_part(request)->list.is_raw, (unsigned)choice->format, blocklist_types(choice), choice->min_support,
+        choice->takes_disputed, record_topic_has_covers(topic), topic->witnesses, hosts_part(request)->list.has_ranks,
+        choice->best, hosts_part(request)->list.is_by_foresight && lists_wants_ranks(&hosts_part(request)->list));
     sha256_of(slice_of_text(kind), &file.kind);
     return file;
 }
@@ -99,7 +104,7 @@ static struct list_file *list_file_slot(struct lists *lists, const struct hash *
 
 /* A file that was begun after the request came will do, or a list that keeps changing would be built for each who waits. */
 static bool list_file_answer_kept(struct request *request, const struct list_file *wanted) {
-    struct lists *lists = http_lists(request->http);
+    struct lists *lists = &hosts_of(request->http)->lists;
     struct list_file *file = list_file_slot(lists, &wanted->kind);
     if (file->ready == NULL || !hash_equal(&file->kind, &wanted->kind)) return false;
     if (!hash_equal(&file->root, &wanted->root) && file->height < request->asked_height) return false;
@@ -150,7 +155,7 @@ static void list_file_copy_entry(void *context, const struct list_entry *entry, 
 }
 
 static struct text *list_file_raw(const struct request *request, struct list_draft *draft) {
-    return request->list.has_ranks ? &draft->ranked : &draft->entries;
+    return hosts_part(request)->list.has_ranks ? &draft->ranked : &draft->entries;
 }
 
 static struct list_draft *list_file_begin(const struct request *request) {
@@ -162,10 +167,11 @@ static struct list_draft *list_file_begin(const struct request *request) {
     draft->file = list_file_wanted(request, &topic.record);
     draft->marking = topic.record.terms.marking;
     draft->entries.is_unbounded = draft->ranked.is_unbounded = true;
-    if (request->list.is_raw) text_format(list_file_raw(request, draft), "%s\n", blocklist_marking(draft->marking));
+    if (hosts_part(request)->list.is_raw)
+        text_format(list_file_raw(request, draft), "%s\n", blocklist_marking(draft->marking));
     MUST(machine_list_each(machine, topic.record.name, list_file_copy_entry, &draft->entries));
     draft->rest = slice_of(draft->entries.data, draft->entries.bytes);
-    blocklist_begin(&draft->list, &request->list.choice, NULL);
+    blocklist_begin(&draft->list, &hosts_part(request)->list.choice, NULL);
     blocklist_choose_topic(&draft->list.choice, &topic.record);
     blocklist_choose_group(&draft->list.choice, machine_chain(machine));
     return draft;
@@ -173,21 +179,21 @@ static struct list_draft *list_file_begin(const struct request *request) {
 
 static uint32_t list_file_rank_of(const struct request *request, const struct list_draft *draft,
                                   struct slice subject) {
-    return request->list.is_by_foresight ? best_rank(request, &draft->voices, subject)
-                                         : stances_rank(request, &draft->kinds, subject);
+    return hosts_part(request)->list.is_by_foresight ? best_rank(request, &draft->voices, subject)
+                                                     : stances_rank(request, &draft->kinds, subject);
 }
 
 static bool list_file_portion(struct request *request) {
-    struct lists *lists = http_lists(request->http);
+    struct lists *lists = &hosts_of(request->http)->lists;
     if (!request->has_begun) {
         list_file_drop_draft(lists);
         lists->draft = list_file_begin(request);
     }
     struct list_draft *draft = lists->draft;
-    bool has_ranks = lists_wants_ranks(&request->list);
-    if ((request->list.is_raw && !has_ranks) || draft->entries.failed) return true;
+    bool has_ranks = lists_wants_ranks(&hosts_part(request)->list);
+    if ((hosts_part(request)->list.is_raw && !has_ranks) || draft->entries.failed) return true;
     if (has_ranks && !draft->kinds.is_whole && !draft->voices.is_whole) {
-        if (request->list.is_by_foresight)
+        if (hosts_part(request)->list.is_by_foresight)
             best_weigh_voices(request, &draft->voices);
         else
             stances_count_kinds(request, &draft->kinds);
@@ -199,7 +205,7 @@ static bool list_file_portion(struct request *request) {
         MUST(line_take(&draft->rest, &line));
         MUST(list_entry_read(line, &entry));
         uint32_t rank = has_ranks ? list_file_rank_of(request, draft, entry.subject) : 0;
-        if (request->list.is_raw)
+        if (hosts_part(request)->list.is_raw)
             text_format(&draft->ranked, "%u\t%.*s\n", rank, (int)line.bytes, (const char *)line.data);
         else
             blocklist_add_ranked(&draft->list, &entry, rank);
@@ -213,10 +219,11 @@ static void list_file_finish(struct request *request, struct lists *lists) {
     if (!draft->entries.failed && !draft->ranked.failed) {
         struct blocklist_label label = {slice_of_text(request->topic), draft->marking, 1};
         struct text text = {0};
-        if (!request->list.is_raw) text.data = blocklist_text(&draft->list, &label, &text.bytes);
+        if (!hosts_part(request)->list.is_raw) text.data = blocklist_text(&draft->list, &label, &text.bytes);
         ready_release(slot->ready);
         *slot = draft->file;
-        slot->ready = list_file_ready(request->list.is_raw ? list_file_raw(request, draft) : &text, draft);
+        slot->ready =
+            list_file_ready(hosts_part(request)->list.is_raw ? list_file_raw(request, draft) : &text, draft);
     }
     if (!list_file_answer_kept(request, &draft->file))
         answer_sentence(request, STATUS_BUSY, "the list does not fit in memory");
@@ -226,12 +233,12 @@ static void list_file_finish(struct request *request, struct lists *lists) {
 /* The request. */
 
 static enum status list_file_check(struct request *request, struct refusal *ret_refusal) {
-    const struct blocklist_choice *choice = &request->list.choice;
+    const struct blocklist_choice *choice = &hosts_part(request)->list.choice;
     struct situation situation;
-    if (request->list.is_raw &&
+    if (hosts_part(request)->list.is_raw &&
         (choice->types != 0 || choice->min_support > 0 || choice->takes_disputed || choice->best > 0))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "format=%s has every entry, and takes no other argument",
-                           request->list.has_ranks ? "ranked" : "entries");
+                           hosts_part(request)->list.has_ranks ? "ranked" : "entries");
     if (blocklist_types(choice) == 0)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "this format can't hold this type; format=list holds every type");
@@ -256,7 +263,7 @@ void list_file_handle(struct request *request) {
         if (!request->is_waiting) request->asked_height = wanted.height;
         if (list_file_answer_kept(request, &wanted)) return;
     }
-    if (portions_run(request, list_file_portion)) list_file_finish(request, http_lists(request->http));
+    if (portions_run(request, list_file_portion)) list_file_finish(request, &hosts_of(request->http)->lists);
 }
 
 void list_file_free(struct lists *lists) {

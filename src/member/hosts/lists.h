@@ -1,4 +1,4 @@
-/* What the server derives from a topic's list: files (list_file.c), and who lists or objects (stances.c). */
+/* What the service derives from a topic's list: files (list_file.c), and who lists or objects (stances.c). */
 #ifndef HOSTS_LISTS_H
 #define HOSTS_LISTS_H
 
@@ -6,9 +6,6 @@
 #include "machine/topic_reads.h"
 #include "publish/blocklist.h"
 #include "publish/ranking.h"
-
-struct http;
-struct situation;
 
 /* The part of a request. */
 struct lists_wanted {
@@ -27,7 +24,7 @@ static inline bool lists_wants_ranks(const struct lists_wanted *wanted) {
 /* Every format of a topic, for a few kinds of consumers. */
 enum { LIST_FILES_MAX = 16 };
 
-/* The part of the server. Starts zeroed. */
+/* The part of the service. Starts zeroed. */
 struct lists {
     struct list_file {
         struct hash kind; /* of the topic's name, its marking and the request */
@@ -45,18 +42,6 @@ struct lists {
         uint64_t fresh_until_us;
         struct text text;
     } overlaps[TOPICS_MAX];
-    struct objectors {
-        struct objector {
-            char topic[TOPIC_NAME_BYTES_MAX + 1];
-            uint32_t member;
-            uint64_t held;
-            uint64_t entries; /* listed or disputed */
-        } * at;
-        size_t count;
-        uint64_t height;
-        uint64_t fresh_until_us;
-    } objectors;
-    struct stances_count *count; /* of the next objectors; NULL: none is under way */
 };
 
 extern const struct argument_kind list_file_format, list_file_type, list_file_support, list_file_disputed,
@@ -76,14 +61,6 @@ struct stances_kinds {
 /* Counts a portion. */
 void stances_count_kinds(const struct request *request, struct stances_kinds *kinds);
 uint32_t stances_rank(const struct request *request, const struct stances_kinds *kinds, struct slice subject);
-/* The members whose objections hold back more than a twentieth of a list; for long lists, as of the last finished count. */
-const struct objectors *stances_objectors(struct http *http);
-/* Goes on counting them. True while there is more. */
-bool stances_step(struct http *http);
-/* Adds them to a situation. Readiness leaves them out, because they are no fault of this member. */
-void stances_look(struct http *http, struct situation *situation);
-/* The foresight of each list. */
-void stances_put_metrics(struct text *text, struct http *http);
 void stances_free(struct lists *lists);
 
 #endif

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "health/troubles.h"
+#include "hosts/hosts.h"
 #include "http/server/state.h"
 #include "text/array.h"
 #include "wire/field.h"
@@ -38,7 +39,7 @@ struct sources_walk {
 };
 
 static void sources_count_report(const struct sources_walk *walk, struct slice topic, const uint8_t *tag) {
-    struct sources *sources = &walk->http->sources;
+    struct sources *sources = &hosts_of(walk->http)->sources;
     struct source_page *page = source_book_find(&sources->book, topic, tag);
     struct machine_topic about;
     if (page != NULL)
@@ -50,7 +51,7 @@ static void sources_count_report(const struct sources_walk *walk, struct slice t
 
 static bool sources_count_subject(void *context, uint64_t index) {
     const struct sources_walk *walk = context;
-    struct sources_count *count = &walk->http->sources.count;
+    struct sources_count *count = &hosts_of(walk->http)->sources.count;
     struct machine_subject subject = machine_subject(walk->machine, index);
     struct machine_report report = {0};
     for (uint32_t i = 0; i < subject.reports && report.member <= walk->http->self; i++, count->work++) {
@@ -62,8 +63,9 @@ static bool sources_count_subject(void *context, uint64_t index) {
     return ++count->work < walk->work_max;
 }
 
-bool sources_step(struct http *http) {
-    struct sources *sources = &http->sources;
+/* Goes on with a count that is under way. True while there is more. */
+static bool sources_step(struct http *http) {
+    struct sources *sources = &hosts_of(http)->sources;
     struct sources_count *count = &sources->count;
     if (!count->is_running) return false;
     struct sources_walk walk = {http, http_machine(http), .work_max = count->work + SOURCES_PORTION};
@@ -82,15 +84,19 @@ bool sources_step(struct http *http) {
     return false;
 }
 
+static void sources_on_timer(uv_timer_t *timer) {
+    if (!sources_step(timer->data)) (void)uv_timer_stop(timer);
+}
+
 static void sources_count_if_old(struct http *http) {
-    struct sources *sources = &http->sources;
+    struct sources *sources = &hosts_of(http)->sources;
     uint64_t height = machine_height(http_machine(http));
     bool is_fresh = sources->height == height || http_now(http).mono_us < sources->fresh_until_us;
     if (sources->count.is_running || (sources->is_counted && is_fresh)) return;
     for (size_t i = 0; i < sources->book.count; i++) sources->book.pages[i].counted = 0;
     sources->count = (struct sources_count){.is_running = true};
     sources->height = height;
-    if (sources_step(http)) http_hurry(http);
+    if (sources_step(http) && !http->is_closing) (void)uv_timer_start(&sources->timer, sources_on_timer, 1, 1);
 }
 
 static bool sources_portion(struct request *request) {
@@ -146,7 +152,7 @@ static struct source_row sources_row_of_host(const struct http *http, const stru
                              .reports = host != NULL ? host->live : 0,
                              .success_s = host != NULL ? host->success_s : 0};
     row.is_failing =
-        host != NULL && host->overstep == SIGHTING_NO_ROOM && fleet_has_overstepped(&http->hosts.fleet, host);
+        host != NULL && host->overstep == SIGHTING_NO_ROOM && fleet_has_overstepped(&hosts_of(http)->fleet, host);
     if (state == TOKEN_REVOKED || token->role != ROLE_REPORT) return row;
     row.is_for_reports = state == TOKEN_VALID;
     const struct host_record *record = host_records_find(http, &token->hash);
@@ -168,18 +174,19 @@ static int sources_compare_rows(const void *first, const void *second) {
 
 /* A token that was made for reporting and never has is a source too, and likely a broken one. The caller frees `at`. */
 static struct source_rows sources_rows(struct http *http) {
-    const struct source_book *book = &http->sources.book;
+    const struct source_book *book = &hosts_of(http)->sources.book;
     const struct token_table *table = caller_table(http);
     struct source_rows rows = {0};
     for (size_t i = 0; i < book->count; i++) sources_add_row(&rows, sources_row_of_page(&book->pages[i]));
-    for (const struct sighting_host *host = sightings_hosts(http->hosts.fleet.record); host != NULL;
+    for (const struct sighting_host *host = sightings_hosts(hosts_of(http)->fleet.record); host != NULL;
          host = host->next) {
         struct source_row row = sources_row_of_host(http, table, host, host->name);
         if (row.reports > 0 || row.success_s > 0 || row.is_for_reports) sources_add_row(&rows, row);
     }
     for (uint32_t i = 0; i < table->count; i++) {
         const char *name = table->at[i].name;
-        if (table->at[i].role != ROLE_REPORT || sightings_find_host(http->hosts.fleet.record, name) != NULL) continue;
+        if (table->at[i].role != ROLE_REPORT || sightings_find_host(hosts_of(http)->fleet.record, name) != NULL)
+            continue;
         struct source_row row = sources_row_of_host(http, table, NULL, name);
         if (row.is_for_reports) sources_add_row(&rows, row);
     }
@@ -268,7 +275,7 @@ static void sources_put_row(struct text *text, const struct source_row *row, uin
 }
 
 static void sources_put(struct text *text, struct http *http) {
-    const struct sightings *record = http->hosts.fleet.record;
+    const struct sightings *record = hosts_of(http)->fleet.record;
     struct source_rows rows = sources_rows(http);
     text_put_text(text, "{\"sources\": [");
     for (size_t i = 0; i < rows.count; i++) {
@@ -276,7 +283,7 @@ static void sources_put(struct text *text, struct http *http) {
         sources_put_row(text, &rows.at[i], sources_now_s(http));
     }
     free(rows.at);
-    text_format(text, "], \"other_reports\": %" PRIu64 ", \"pending\": %zu}\n", http->sources.others,
+    text_format(text, "], \"other_reports\": %" PRIu64 ", \"pending\": %zu}\n", hosts_of(http)->sources.others,
                 sightings_due_count(record) + sightings_awaited_count(record));
 }
 
@@ -285,13 +292,13 @@ void sources_handle_list(struct request *request) {
     struct text text = {0};
     if (!hosts_have_record(request)) return;
     sources_count_if_old(http);
-    if (!http->sources.is_counted && !portions_run(request, sources_portion)) return;
+    if (!hosts_of(http)->sources.is_counted && !portions_run(request, sources_portion)) return;
     sources_put(&text, http);
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
 void sources_look(struct http *http, struct situation *situation) {
-    const struct source_book *book = &http->sources.book;
+    const struct source_book *book = &hosts_of(http)->sources.book;
     for (const struct source_page *page = book->pages; page < book->pages + book->count; page++)
         for (size_t i = 0; i < page->last.lists_count; i++) {
             const struct source_list *list = &page->last.lists[i];
@@ -305,11 +312,11 @@ void sources_look(struct http *http, struct situation *situation) {
         }
 }
 
-void sources_judge(struct http *http, json_t *troubles) {
+void sources_judge(struct http *http, const struct situation *situation, json_t *troubles) {
     static const struct health_kind kind = {
         "list_stale", HEALTH_WARNING, "A FEED HAS STOPPED",
         "See why: credimus source list MEMBER_DIR. If it is retired: credimus source remove MEMBER_DIR FEED"};
-    if (health_has(troubles, kind.key)) return;
+    if (situation->stale.list != NULL) return;
     struct source_rows rows = sources_rows(http);
     for (size_t i = 0; i < rows.count; i++) {
         const struct source_row *row = &rows.at[i];
@@ -351,21 +358,22 @@ void sources_put_metrics(struct text *text, struct http *http) {
         {"source_stale", "1 if it has been without a success for longer than it should."},
     };
     uint64_t states[SOURCE_STATES] = {0}, now_s = sources_now_s(http);
-    if (http->sources.book.count > 0) sources_count_if_old(http);
+    if (hosts_of(http)->sources.book.count > 0) sources_count_if_old(http);
     struct source_rows rows = sources_rows(http);
     for (size_t gauge = 0; gauge < SOURCES_GAUGES; gauge++) {
         metrics_put_head(text, gauges[gauge][0], "gauge", gauges[gauge][1]);
-        for (size_t i = 0; i < num_min_size(rows.count, http->sources.book.count + SOURCES_HOSTS_LABELLED); i++) {
+        for (size_t i = 0; i < num_min_size(rows.count, hosts_of(http)->sources.book.count + SOURCES_HOSTS_LABELLED);
+             i++) {
             const struct source_row *row = &rows.at[i];
             const uint64_t values[SOURCES_GAUGES] = {row->reports, row->success_s, row->is_failing,
                                                      sources_state_of(row, now_s) == SOURCE_STALE};
-            if (gauge != SOURCES_REPORTS || row->page == NULL || http->sources.has_sizes)
+            if (gauge != SOURCES_REPORTS || row->page == NULL || hosts_of(http)->sources.has_sizes)
                 sources_put_series(text, gauges[gauge][0], row, values[gauge]);
         }
     }
     for (size_t i = 0; i < rows.count; i++) states[sources_state_of(&rows.at[i], now_s)]++;
     free(rows.at);
-    sources_put_list_metrics(text, &http->sources.book, now_s);
+    sources_put_list_metrics(text, &hosts_of(http)->sources.book, now_s);
     metrics_put_head(text, "sources", "gauge", "Imports, feeds and hosts, by their state.");
     for (size_t state = 0; state < SOURCE_STATES; state++)
         text_format(text, "credimus_sources{state=\"%s\"} %" PRIu64 "\n", sources_state_names[state], states[state]);
@@ -556,7 +564,7 @@ static enum status sources_read_form(struct request *request, struct sources_for
 
 /* A source can be removed even after its topic has ended. */
 void sources_handle_run(struct request *request) {
-    struct sources *sources = &request->http->sources;
+    struct sources *sources = &hosts_of(request->http)->sources;
     struct sources_form form = {0};
     struct machine_topic topic;
     struct refusal refusal = {0};

@@ -16,6 +16,7 @@ struct situation;
 
 struct sources {
     struct source_book book;
+    uv_timer_t timer; /* runs during a count; the service opens and closes it */
     struct sources_count {
         bool is_running;
         bool has_last;
@@ -33,14 +34,12 @@ struct sources {
 /* GET /v1/sources */
 void sources_handle_list(struct request *request);
 /* Adds the feeds that have stopped, unless one of their lists is a trouble already. */
-void sources_judge(struct http *http, json_t *troubles);
+void sources_judge(struct http *http, const struct situation *situation, json_t *troubles);
 /* POST /v1/topics/{topic}/sources */
 void sources_handle_run(struct request *request);
 void sources_put_metrics(struct text *text, struct http *http);
 /* Adds the lists that do not count. */
 void sources_look(struct http *http, struct situation *situation);
-/* Goes on with a count that is under way. True while there is more. */
-bool sources_step(struct http *http);
 
 /* invitation.c */
 void invitation_handle(struct request *request);

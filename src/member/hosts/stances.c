@@ -1,46 +1,15 @@
-/* Which members list a topic's subjects and which object to them: GET /v1/topics/{topic}/overlap, and the objectors
- * that status and metrics name. */
+/* Which members list a topic's subjects and which object to them: GET /v1/topics/{topic}/overlap. */
 #include <inttypes.h>
 
-#include "http/metrics.h"
+#include "base/check.h"
+#include "hosts/hosts.h"
 #include "http/server/arguments.h"
 #include "http/server/resource.h"
 #include "http/server/state.h"
 #include "publish/overlap.h"
-#include "text/array.h"
 
-/* Subjects and reports; a few milliseconds. */
-enum { STANCES_PER_PORTION = 8192 };
-/* Objections to more than one entry in this many are reported. */
-enum { OBJECTIONS_SHARE = 20 };
 /* A count is reused for many times as long as it took. */
-enum { OBJECTIONS_FRESH_US_PER_ENTRY = 100, OVERLAP_FRESH_US_PER_ENTRY = 50 };
-
-struct stances {
-    struct member_set listing;
-    struct member_set objecting;
-};
-
-/* A member lists a subject if its reports together favour the first hypothesis over each other one. */
-static struct stances stances_of(const struct machine *machine, uint64_t index, uint32_t hypotheses) {
-    struct stances stances = {0};
-    struct machine_report report;
-    uint32_t count = machine_subject(machine, index).reports, member = MEMBERS_MAX;
-    int64_t sums[HYPOTHESES_MAX] = {0};
-    for (uint32_t i = 0; i < count; i++) {
-        int64_t rival = 0;
-        machine_subject_report(machine, index, i, &report);
-        for (uint32_t j = 0; j + 1 < hypotheses; j++) {
-            sums[j] = (report.member == member ? sums[j] : 0) + report.ratios[j];
-            if (j > 0 && sums[j] > rival) rival = sums[j];
-        }
-        member = report.member;
-        member_set_remove(&stances.listing, member);
-        member_set_remove(&stances.objecting, member);
-        if (sums[0] != rival) (void)member_set_add(sums[0] > rival ? &stances.listing : &stances.objecting, member);
-    }
-    return stances;
-}
+enum { OVERLAP_FRESH_US_PER_ENTRY = 50 };
 
 /* Overlap. Blocks may be executed between portions; each subject counts as it was when its turn came. */
 
@@ -56,10 +25,6 @@ struct stances_scan {
     uint64_t common[MEMBERS_MAX]; /* subjects that the member lists only by common sources */
 };
 
-static void stances_tally(uint64_t counts[MEMBERS_MAX], const struct member_set *who) {
-    for (uint32_t m = member_set_next(who, 0); m < MEMBERS_MAX; m = member_set_next(who, m + 1)) counts[m]++;
-}
-
 /* Takes out those who only repeat a common source, which all members are meant to do. */
 static void stances_pass_over_common(struct stances_scan *scan, struct http *http, uint64_t index,
                                      struct member_set *listing) {
@@ -68,7 +33,7 @@ static void stances_pass_over_common(struct stances_scan *scan, struct http *htt
     struct machine_report report;
     for (uint32_t i = 0; i < subject.reports; i++) {
         machine_subject_report(http_machine(http), index, i, &report);
-        if (!source_book_is_common(&http->sources.book, subject.name.topic, report.tag))
+        if (!source_book_is_common(&hosts_of(http)->sources.book, subject.name.topic, report.tag))
             (void)member_set_add(&own_word, report.member);
     }
     for (uint32_t m = member_set_next(listing, 0); m < MEMBERS_MAX; m = member_set_next(listing, m + 1)) {
@@ -94,7 +59,7 @@ static void stances_scan_subject(struct stances_scan *scan, struct http *http, u
 
 static bool stances_portion(struct request *request) {
     const struct machine *machine = http_machine(request->http);
-    struct lists *lists = http_lists(request->http);
+    struct lists *lists = &hosts_of(request->http)->lists;
     struct machine_topic topic;
     MUST(machine_find_topic(machine, slice_of_text(request->topic), &topic));
     if (!request->has_begun) {
@@ -162,15 +127,15 @@ static struct kept_overlap *stances_slot(struct lists *lists, const char *topic)
 }
 
 static bool stances_has_kept(const struct request *request) {
-    const struct kept_overlap *kept = stances_slot(http_lists(request->http), request->topic);
-    return request->list.may_be_old && strcmp(kept->topic, request->topic) == 0 &&
+    const struct kept_overlap *kept = stances_slot(&hosts_of(request->http)->lists, request->topic);
+    return hosts_part(request)->list.may_be_old && strcmp(kept->topic, request->topic) == 0 &&
            (kept->height == machine_height(http_machine(request->http)) ||
             http_now(request->http).mono_us < kept->fresh_until_us);
 }
 
 /* Those who waited behind a count take its result. */
 static bool stances_overlap_portion(struct request *request) {
-    struct lists *lists = http_lists(request->http);
+    struct lists *lists = &hosts_of(request->http)->lists;
     if (!request->has_begun && stances_has_kept(request)) return true;
     if (!stances_portion(request)) return false;
     struct kept_overlap *kept = stances_slot(lists, request->topic);
@@ -183,7 +148,7 @@ static bool stances_overlap_portion(struct request *request) {
 }
 
 static enum status stances_take_cached(struct request *request, const char *value) {
-    return argument_take_bool(value, &request->list.may_be_old);
+    return argument_take_bool(value, &hosts_part(request)->list.may_be_old);
 }
 
 const struct argument_kind stances_cached = {stances_take_cached, "true or false"};
@@ -192,28 +157,10 @@ void stances_handle_overlap(struct request *request) {
     struct machine_topic topic;
     if (!topics_find_kind(request, MODE_POOL, &topic)) return;
     if (!stances_has_kept(request) && !portions_run(request, stances_overlap_portion)) return;
-    const struct text *kept = &stances_slot(http_lists(request->http), request->topic)->text;
+    const struct text *kept = &stances_slot(&hosts_of(request->http)->lists, request->topic)->text;
     struct text text = {.failed = kept->failed};
     text_put(&text, kept->data, kept->bytes);
     answer_json(request, MHD_HTTP_OK, &text);
-}
-
-void stances_put_metrics(struct text *text, struct http *http) {
-    static const char *const gauges[][2] = {
-        {"topic_own_new", "Subjects that this member began to report in the last 14 days."},
-        {"topic_own_listed_before", "Those of them that the list blocked already."},
-    };
-    struct index *index = http_index(http);
-    for (size_t i = 0; i < sizeof gauges / sizeof gauges[0]; i++) {
-        metrics_put_head(text, gauges[i][0], "gauge", gauges[i][1]);
-        for (struct machine_topic topic = {0}; machine_topic_next(http_machine(http), topic.record.name, &topic);) {
-            struct slice name = topic.record.name;
-            if (!topic_is_list(&topic.record.terms)) continue;
-            struct foresight foresight = moves_foresight(&index->store, name, index_now(index).wall_us);
-            text_format(text, "credimus_%s{topic=\"%.*s\"} %" PRIu64 "\n", gauges[i][0], (int)name.bytes,
-                        (const char *)name.data, i == 0 ? foresight.reported : foresight.foreseen);
-        }
-    }
 }
 
 /* Kinds. Like an overlap, they are counted while blocks are executed, and the topic may even end meanwhile. */
@@ -252,124 +199,7 @@ uint32_t stances_rank(const struct request *request, const struct stances_kinds 
     return ranking_of(&kinds->ranking, &others);
 }
 
-/* Objections. A short list is counted at once, and a long one in portions, by going through the subjects. */
-
-struct stances_count {
-    const struct machine *machine;
-    struct objectors found;
-    char after[TOPIC_NAME_BYTES_MAX + 1]; /* the last topic that is done */
-    char topic[TOPIC_NAME_BYTES_MAX + 1];
-    uint32_t hypotheses;
-    struct question_id last;
-    bool has_last;
-    uint64_t held[MEMBERS_MAX];
-    uint64_t work;
-};
-
-static void stances_count_subject(struct stances_count *count, uint64_t index) {
-    struct member_set who = stances_of(count->machine, index, count->hypotheses).objecting;
-    stances_tally(count->held, &who);
-}
-
-static void stances_count_entry(void *context, const struct list_entry *entry, const struct question_id *id) {
-    struct stances_count *count = context;
-    uint64_t index;
-    count->work++;
-    if (!entry->is_disputed) return;
-    MUST(machine_find_question(count->machine, id, &index));
-    stances_count_subject(count, index);
-}
-
-/* False if the portion ends first. */
-static bool stances_count_topic(struct stances_count *count, const struct machine_topic *topic, uint64_t work_max) {
-    struct record_belief belief;
-    /* Usually all objections together are too few, and the list is not read. */
-    if (topic->disputed * OBJECTIONS_SHARE <= topic->listed + topic->disputed) return true;
-    if (!count->has_last && topic->record.entries <= STANCES_PER_PORTION) {
-        MUST(machine_list_each(count->machine, topic->record.name, stances_count_entry, count));
-        return true;
-    }
-    for (uint64_t index; count->work < work_max; count->work++) {
-        if (!machine_subject_next(count->machine, count->has_last ? &count->last : NULL, &index)) return true;
-        MUST(machine_belief_at(count->machine, index, &belief));
-        count->last = belief.question;
-        count->has_last = true;
-        if (belief.is_disputed && slice_equal(belief.topic, topic->record.name)) stances_count_subject(count, index);
-    }
-    return false;
-}
-
-static void stances_begin_topic(struct stances_count *count, const struct machine_topic *topic) {
-    memset(count->topic, 0, sizeof count->topic);
-    memcpy(count->topic, topic->record.name.data, topic->record.name.bytes);
-    memset(count->held, 0, sizeof count->held);
-    count->hypotheses = topic->record.terms.hypotheses_count;
-    count->has_last = false;
-}
-
-static void stances_end_topic(struct stances_count *count, uint64_t entries) {
-    struct objectors *found = &count->found;
-    memcpy(count->after, count->topic, sizeof count->after);
-    for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
-        if (count->held[m] * OBJECTIONS_SHARE <= entries) continue;
-        struct objector objector = {.member = m, .held = count->held[m], .entries = entries};
-        memcpy(objector.topic, count->topic, sizeof objector.topic);
-        found->at = array_extended(found->at, found->count, sizeof objector);
-        found->at[found->count++] = objector;
-    }
-}
-
-bool stances_step(struct http *http) {
-    struct lists *lists = http_lists(http);
-    struct stances_count *count = lists->count;
-    struct machine_topic topic;
-    if (count == NULL) return false;
-    count->machine = http_machine(http);
-    uint64_t work_max = count->work + STANCES_PER_PORTION;
-    while (machine_topic_next(count->machine, slice_of_text(count->after), &topic)) {
-        bool is_begun = slice_equal(topic.record.name, slice_of_text(count->topic)) &&
-                        topic.record.terms.hypotheses_count == count->hypotheses;
-        if (!is_begun) stances_begin_topic(count, &topic);
-        if (count->work >= work_max || !stances_count_topic(count, &topic, work_max)) return true;
-        stances_end_topic(count, topic.listed + topic.disputed);
-    }
-    free(lists->objectors.at);
-    lists->objectors = count->found;
-    lists->objectors.fresh_until_us = http_now(http).mono_us + count->work * OBJECTIONS_FRESH_US_PER_ENTRY;
-    free(count);
-    lists->count = NULL;
-    return false;
-}
-
-const struct objectors *stances_objectors(struct http *http) {
-    struct lists *lists = http_lists(http);
-    const struct objectors *found = &lists->objectors;
-    uint64_t height = machine_height(http_machine(http));
-    if (lists->count != NULL || found->height == height || http_now(http).mono_us < found->fresh_until_us)
-        return found;
-    lists->count = calloc(1, sizeof *lists->count);
-    CHECK(lists->count != NULL);
-    lists->count->found.height = height;
-    (void)stances_step(http);
-    return found;
-}
-
-void stances_look(struct http *http, struct situation *situation) {
-    const struct objectors *found = stances_objectors(http);
-    for (size_t i = 0; i < found->count; i++) {
-        const struct objector *objector = &found->at[i];
-        (void)member_set_add(&situation->objections.members, objector->member);
-        if (objector->held <= situation->objections.held) continue;
-        situation->objections.topic = objector->topic;
-        situation->objections.held = objector->held;
-        situation->objections.entries = objector->entries;
-    }
-}
-
 void stances_free(struct lists *lists) {
     for (size_t i = 0; i < TOPICS_MAX; i++) text_free(&lists->overlaps[i].text);
     free(lists->scan);
-    free(lists->objectors.at);
-    if (lists->count != NULL) free(lists->count->found.at);
-    free(lists->count);
 }

@@ -4,17 +4,18 @@
 
 #include "api/render.h"
 #include "codec/rfc3339.h"
+#include "hosts/hosts.h"
 #include "http/server/arguments.h"
 #include "http/server/state.h"
 #include "text/scan.h"
 #include "wire/field.h"
 
 static enum status unblocks_take_undo(struct request *request, const char *value) {
-    return argument_take_bool(value, &request->own_wanted.undoes);
+    return argument_take_bool(value, &hosts_part(request)->own_wanted.undoes);
 }
 
 static enum status unblocks_take_below(struct request *request, const char *value) {
-    return argument_take_bool(value, &request->own_wanted.reaches_below);
+    return argument_take_bool(value, &hosts_part(request)->own_wanted.reaches_below);
 }
 
 const struct argument_kind unblocks_undo = {unblocks_take_undo, "true or false"};
@@ -38,7 +39,7 @@ void unblocks_handle_list(struct request *request) {
     struct text text = {0};
     const char *separator = "";
     if (!topics_find_kind(request, MODE_POOL, &topic)) return;
-    const struct own_objections *all = own_objections_all(&request->http->hosts.fleet);
+    const struct own_objections *all = own_objections_all(&hosts_of(request->http)->fleet);
     text_put_text(&text, "{\"unblocks\": [");
     for (size_t i = 0; i < all->count; i++) {
         if (strcmp(all->at[i]->topic, request->topic) != 0 || own_objection_terms(all->at[i])->until_s == 0) continue;
@@ -60,8 +61,8 @@ static bool unblocks_read_subject(const struct request *request, struct subject 
 }
 
 void unblocks_handle_say(struct request *request) {
-    struct fleet *fleet = &request->http->hosts.fleet;
-    const struct own_wanted *wanted = &request->own_wanted;
+    struct fleet *fleet = &hosts_of(request->http)->fleet;
+    const struct own_wanted *wanted = &hosts_part(request)->own_wanted;
     struct machine_topic topic;
     struct subject subject;
     struct refusal refusal;

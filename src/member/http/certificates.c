@@ -6,6 +6,7 @@
 #include "api/render.h"
 #include "base/num.h"
 #include "http/server/resource.h"
+#include "http/server/state.h"
 #include "subject/subject.h"
 #include "wire/certificate.h"
 
@@ -157,7 +158,9 @@ void certificates_handle_topic(struct request *request) {
         return;
     }
     if (request->subject == NULL) {
-        if (!request->is_waiting && request->delta.stage != DELTAS_IS_WHOLE) followers_note(request);
+        if (!request->is_waiting && request->delta.stage != DELTAS_IS_WHOLE) {
+            SERVICES_CALL(request->http, on_follower, request);
+        }
         if (!request->delta.has_since || !deltas_handle(request))
             certificates_answer_claim(request, claim, CERTIFICATES_LIST_WAIT_MS);
         return;

@@ -2,13 +2,9 @@
 
 #include <inttypes.h>
 
-#include "hosts/hosts.h"
 #include "http/server/state.h"
 
-void http_clock_moved(struct http *http, const struct clock_move *move) {
-    fleet_redate(&http->hosts.fleet, move);
-    hosts_wake(http, 0);
-}
+void http_clock_moved(struct http *http, const struct clock_move *move) { SERVICES_CALL(http, on_clock, http, move); }
 
 bool http_clock_is_in_doubt(struct http *http) {
     (void)http_now(http);

@@ -22,20 +22,18 @@ static json_t *health_list_make(struct http *http, const struct situation *situa
     json_t *status = json_loadb(text.data, text.bytes, 0, NULL);
     text_free(&text);
     if (status == NULL) return NULL;
-    const bool has_record = fleet_load(&http->hosts.fleet);
-    json_t *troubles = json_array(), *of_hosts = json_array(), *hosts = json_object();
-    if (has_record) host_records_judge(http, hosts, of_hosts);
+    json_t *troubles = json_array(), *of_services = json_array(), *hosts = json_object();
+    SERVICES_CALL(http, add_troubles, http, situation, hosts, of_services);
     health_group_add(status, hosts, http->self, troubles);
     health_dissent_add(http_machine(http), http->self, troubles);
     absences_add_trouble(&http->absences, http_machine(http), http->self, http_now(http).wall_us, troubles);
     health_tracks_add(http_machine(http), http->self, troubles);
     health_assets_add(http_index(http), troubles);
     health_checks_add(http_machine(http), &http->desk.notes, http_now(http).wall_us, troubles);
-    MUST(json_array_extend(troubles, of_hosts));
-    if (has_record) sources_judge(http, troubles);
+    MUST(json_array_extend(troubles, of_services));
     for (size_t i = 0; i < json_array_size(troubles); i++)
         member_health_name_member(json_array_get(troubles, i), NULL, reply_text(status, "name", "NAME"));
-    json_decref(of_hosts);
+    json_decref(of_services);
     json_decref(hosts);
     MUST(json_object_set_new(status, "troubles", troubles));
     return status;

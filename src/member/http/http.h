@@ -186,6 +186,9 @@ struct http_backend {
     void (*reload)(void *context);
     /* Of this member, only the address. NULL: nothing is known of any. */
     void (*peer)(void *context, uint32_t member, struct http_peer *ret_peer);
+    /* Whether a link to the member is up, and the address of its other end. Both texts are borrowed until the next call; also called
+     * from a timer. NULL: there are no links. */
+    bool (*link)(void *context, uint32_t member, const char **ret_name, const char **ret_address);
 };
 
 /* Who may read without a token. Requests through a detectable proxy never may. */
@@ -208,7 +211,8 @@ struct http_config {
     struct https_identity *identity;    /* the server becomes a holder; NULL: plain HTTP */
     const struct http_backend *backend; /* copied */
     struct index *index;                /* borrowed until http_close returns */
-    const char *audit_directory;        /* the member's; NULL: no audit log, and sightings stay in memory */
+    const char *audit_directory;        /* the member's; NULL: no audit log, and services keep nothing */
+    const char *commands; /* a path to credimus, for services; borrowed as they are. NULL: there is none */
     /* Ended by NULL (http/service.h), and borrowed until http_close returns. NULL: there are none. */
     const struct service *const *services;
     enum http_readers readers;
@@ -245,11 +249,8 @@ void http_close(struct http *http, void (*closed)(void *context), void *context)
  * http_committed or at the end of the turn of the loop. */
 void http_on_event(struct http *http, const struct replica_event *event);
 
-/* The member's allow list as its directory has it now (sightings/own_allowlist.h); a change takes effect at once. */
-struct own_allowlist;
-const struct own_allowlist *http_allowed(struct http *http);
-/* Another member's key has answered at this address, which the allow list then has. */
-void http_see_partner(struct http *http, uint32_t member, const char *name, const char *address);
+/* The link to another member has come up. */
+void http_on_link(struct http *http, uint32_t member);
 
 /* Whether any client waits for news, in a request or a stream. */
 bool http_is_watched(const struct http *http);

@@ -12,19 +12,16 @@ endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',
   command: [find_program('../../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../../scripts/embed'))
 
-http_needs = [index_dep, sightings_dep, desk_dep, diagnosis_dep, libuv, microhttpd, gnutls]
+http_needs = [index_dep, publish_dep, desk_dep, diagnosis_dep, libuv, microhttpd, gnutls]
 http_lib = static_library('http', page_files,
-  'cache.c', 'carry.c', 'certificates.c', 'clock.c', 'contents.c', 'health_list.c', '../hosts/invitation.c', 'metrics.c', 'page.c', 'passes.c',
+  'cache.c', 'carry.c', 'certificates.c', 'clock.c', 'contents.c', 'health_list.c', 'metrics.c', 'page.c', 'passes.c',
   'proofs.c', 'proposals.c', 'questions.c', 'read_ahead.c', 'reads.c', 'receipts.c', 'routes.c', 'snapshots.c', 'status.c', 'stream.c',
   'submitting.c', 'topics.c', 'verdicts.c', 'write_admission.c', 'write_answers.c', 'writes.c',
   'juries/dockets.c', 'juries/late_boxes.c', 'juries/rounds.c', 'juries/spot_checks.c',
-  '../hosts/allowed.c', '../hosts/applied.c', '../hosts/bans.c', '../hosts/best.c', 'lists/deltas.c', '../hosts/enrolment.c', 'lists/entries.c',
-  '../hosts/followers.c', '../hosts/host_records.c', '../hosts/hosts.c', '../hosts/list_file.c', 'lists/lookup.c', 'lists/objections.c',
-  '../hosts/own_lists.c', 'lists/own_reports.c', '../hosts/sources.c', '../hosts/stances.c', '../taxii/taxii.c', '../taxii/taxii_head.c', '../taxii/taxii_routes.c',
-  '../hosts/unblocks.c', 'lists/witnesses.c',
+  'lists/deltas.c', 'lists/entries.c', 'lists/lookup.c', 'lists/objections.c', 'lists/objectors.c', 'lists/own_reports.c', 'lists/witnesses.c',
   'questions/answer_lists.c', 'questions/asset_reads.c', 'questions/due.c', 'questions/records.c', 'questions/truths.c', 'questions/history.c', 'questions/joining.c', 'questions/late_asks.c', 'questions/report_proofs.c',
   'server/access.c', 'server/answer.c', 'server/api_tls.c', 'server/arguments.c', 'server/audit.c', 'server/caller.c', 'server/guard.c',
   'server/handshake.c', 'server/head.c', 'server/https.c', 'server/origin.c', 'server/portions.c', 'server/problems.c', 'server/ready.c',
-  'server/resource.c', 'server/router.c', 'server/server.c', 'server/shares.c', 'server/situation.c', 'server/waiting.c',
+  'server/resource.c', 'server/router.c', 'server/server.c', 'server/services.c', 'server/shares.c', 'server/situation.c', 'server/waiting.c',
   include_directories: wing_includes, dependencies: http_needs, c_args: version_argument, override_options: seldom_run)
 http_dep = declare_dependency(link_with: http_lib, include_directories: wing_includes, dependencies: http_needs)

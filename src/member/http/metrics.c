@@ -6,6 +6,7 @@
 #include "api/influence.h"
 #include "api/render.h"
 #include "base/num.h"
+#include "http/server/resource.h"
 
 struct metric {
     const char *name;
@@ -376,6 +377,24 @@ void metrics_put_topics(struct text *text, struct replica *replica, const struct
                     objector->topic, objector->member);
         metrics_put_label(text, replica_roster(replica)->names[objector->member]);
         metrics_put_value(text, objector->held, (double)objector->entries);
+    }
+}
+
+void metrics_put_foresight(struct text *text, struct http *http) {
+    static const char *const gauges[][2] = {
+        {"topic_own_new", "Subjects that this member began to report in the last 14 days."},
+        {"topic_own_listed_before", "Those of them that the list blocked already."},
+    };
+    struct index *index = http_index(http);
+    for (size_t i = 0; i < sizeof gauges / sizeof gauges[0]; i++) {
+        metrics_put_head(text, gauges[i][0], "gauge", gauges[i][1]);
+        for (struct machine_topic topic = {0}; machine_topic_next(http_machine(http), topic.record.name, &topic);) {
+            struct slice name = topic.record.name;
+            if (!topic_is_list(&topic.record.terms)) continue;
+            struct foresight foresight = moves_foresight(&index->store, name, index_now(index).wall_us);
+            text_format(text, "credimus_%s{topic=\"%.*s\"} %" PRIu64 "\n", gauges[i][0], (int)name.bytes,
+                        (const char *)name.data, i == 0 ? foresight.reported : foresight.foreseen);
+        }
     }
 }
 

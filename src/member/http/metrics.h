@@ -4,9 +4,9 @@
 #define HTTP_METRICS_H
 
 #include "api/prometheus.h"
-#include "hosts/lists.h"
 #include "http/http.h"
 #include "http/lists/deltas.h"
+#include "http/lists/objectors.h"
 #include "http/server/shares.h"
 #include "replica/replica.h"
 #include "text/text.h"
@@ -40,5 +40,7 @@ void metrics_put(struct text *text, struct replica *replica, struct replica_time
 void metrics_put_versions(struct text *text, struct replica *replica, const struct http_backend *backend);
 void metrics_put_consumers(struct text *text, const struct share_quotas *shares, const struct deltas *deltas);
 void metrics_put_topics(struct text *text, struct replica *replica, const struct objectors *objectors);
+/* How many of this member's new subjects each list had before. */
+void metrics_put_foresight(struct text *text, struct http *http);
 
 #endif

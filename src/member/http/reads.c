@@ -11,6 +11,7 @@
 #include "http/passes.h"
 #include "http/questions/joining.h"
 #include "http/server/resource.h"
+#include "http/server/state.h"
 #include "machine/juries/jury_reads.h"
 
 /* A member that forgot what it signed is ready only once it takes part again, so that members can be replaced one by
@@ -78,14 +79,12 @@ void reads_handle_metrics(struct request *request) {
     metrics_put(&text, http_replica(http), http_now(http), http_metrics(http), &situation.upkeep.kept);
     health_list_put_metrics(&text, http, &situation, access_clearance(request));
     metrics_put_versions(&text, http_replica(http), http_backend(http));
-    metrics_put_topics(&text, http_replica(http), stances_objectors(http));
-    stances_put_metrics(&text, http);
+    metrics_put_topics(&text, http_replica(http), objectors_find(http));
+    metrics_put_foresight(&text, http);
     rounds_put_metrics(&text, http, access_clearance(request));
     health_assets_put_metrics(&text, http_index(http), access_clearance(request));
     metrics_put_consumers(&text, http_shares(http), http_deltas(http));
-    followers_put_metrics(&text, http);
-    sources_put_metrics(&text, http);
-    hosts_put_metrics(&text, http);
+    SERVICES_CALL(http, put_metrics, &text, http);
     passes_put_metrics(&text, http);
     answer_text(request, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8", &text);
 }

@@ -1,5 +1,4 @@
-/* The table of routes (http/server/router.h). A test compares it with web/openapi.yaml. */
-#include "hosts/allowed.h"
+/* The server's own routes (http/server/router.h). A test compares it with web/openapi.yaml. */
 #include "http/clock.h"
 #include "http/contents.h"
 #include "http/health_list.h"
@@ -13,9 +12,6 @@
 #define ROUTE_DRY_RUN       {"dry_run", &argument_dry_run, "false"}
 #define ROUTE_FIRST_EPOCH   {"first_epoch", &argument_epoch, "0"}
 #define ROUTE_FROM          {"from", &argument_from, "0"}
-#define ROUTE_PAGED(limit)  {"cursor", &argument_cursor, NULL}, {"limit", &argument_limit, limit}
-
-#define ROUTE_TAKES_BACK(disk) .worst_disk = (disk), .uses_reserve = true
 
 const struct route routes[] = {
     /* Writes. */
@@ -32,28 +28,6 @@ const struct route routes[] = {
     {"POST", "/v1/items", ROLE_ADMIN, .handle = writes_handle_items, .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC}},
     {"POST", "/v1/proposals", ROLE_ADMIN, .handle = writes_handle_proposal, ROUTE_TAKES_BACK(HTTP_DISK_LOW),
         .arguments = {ROUTE_ACK("committed")}},
-
-    /* This member's hosts and other sources. */
-    {"POST", "/v1/topics/{topic}/sightings", ROLE_REPORT, .handle = hosts_handle_sightings, .keys = {key_topic},
-        .arguments = {{"for", &hosts_for, "1209600"}, {"ipv6", &hosts_ipv6, "64"}, {"jails", &hosts_jails, "false"}}},
-    {"POST", "/v1/topics/{topic}/unbans", ROLE_REPORT, .handle = hosts_handle_unbans, .keys = {key_topic},
-        ROUTE_TAKES_BACK(HTTP_DISK_FULL)},
-    {"GET", "/v1/topics/{topic}/own", ROLE_OWN, .handle = own_lists_handle, .is_volatile = true, .keys = {key_topic},
-        .arguments = {{"since", &own_lists_since, "0"}, {"wait", &deltas_wait, "false"}, {"version", &own_lists_version, "1"},
-                      {"overrides", &own_lists_overrides, "0"}, {"height", &own_lists_height, "0"},
-                      {"dropped", &own_lists_dropped, "0"}, {"applied", &own_lists_applied, "true"}, {"trouble", &own_lists_trouble, NULL}}},
-    {"GET", "/v1/topics/{topic}/unblocks", ROLE_READ, .handle = unblocks_handle_list, .is_volatile = true, .keys = {key_topic}},
-    {"POST", "/v1/topics/{topic}/unblocks", ROLE_WRITE, .handle = unblocks_handle_say, .keys = {key_topic},
-        ROUTE_TAKES_BACK(HTTP_DISK_FULL), .arguments = {{"undo", &unblocks_undo, "false"}, {"below", &unblocks_below, "false"}}},
-    {"GET", "/v1/hosts", ROLE_READ, .handle = host_records_handle, .is_volatile = true},
-    {"POST", "/v1/check-in", ROLE_OWN, .handle = enrolment_handle_check_in, .has_body = true, .is_volatile = true},
-    {"POST", "/v1/hosts/{host}", ROLE_ENROL, .handle = enrolment_handle, .keys = {hosts_key}},
-    {"POST", "/v1/hosts/{host}/retract", ROLE_WRITE, .handle = hosts_handle_take_back, .keys = {hosts_key},
-        ROUTE_TAKES_BACK(HTTP_DISK_FULL), .arguments = {{"forget", &hosts_forget, "false"}}},
-    {"GET", "/v1/allowed", ROLE_READ, .handle = allowed_handle, .is_volatile = true},
-    {"GET", "/v1/sources", ROLE_READ, .handle = sources_handle_list, .is_volatile = true},
-    {"POST", "/v1/topics/{topic}/sources", ROLE_WRITE, .handle = sources_handle_run, .keys = {key_topic},
-        .worst_disk = HTTP_DISK_FULL},
 
     /* Questions. */
     {"GET", "/v1/questions", ROLE_READ, .handle = questions_handle_list,
@@ -161,29 +135,18 @@ const struct route routes[] = {
     {"GET", "/v1/snapshot/{+chunk}", ROLE_READ, .handle = snapshots_handle_chunk, .keys = {key_chunk}},
 
     /* Block lists. */
-    {"GET", "/v1/topics/{topic}/list", ROLE_LIST, .scope = SCOPE_TOPIC, .handle = list_file_handle, .keys = {key_topic}, .takes_basic = true,
-        .arguments = {{"format", &list_file_format, "list"}, {"type", &list_file_type, NULL},
-                      {"min_support", &list_file_support, "0"}, {"disputed", &list_file_disputed, "false"},
-                      {"best", &list_file_best, NULL}, {"rank", &list_file_rank, "overlap"}}},
-    {"GET", "/v1/topics/{topic}/overlap", ROLE_READ, .handle = stances_handle_overlap, .keys = {key_topic},
-        .arguments = {{"cached", &stances_cached, "false"}}},
     {"GET", "/v1/topics/{topic}/witnesses", ROLE_READ, .scope = SCOPE_TOPIC, .handle = witnesses_handle, .keys = {key_topic}},
     {"GET", "/v1/topics/{topic}/objections", ROLE_READ, .scope = SCOPE_TOPIC, .handle = objections_handle, .keys = {key_topic},
         .arguments = {ROUTE_PAGED("1000")}},
     {"GET", "/v1/topics/{topic}/entries", ROLE_READ, .scope = SCOPE_TOPIC, .handle = entries_handle, .keys = {key_topic},
         .arguments = {{"standing", &entries_standing, "listed"}, {"text", &argument_text, NULL},
                       {"within", &argument_subject, NULL}, ROUTE_PAGED("100")}},
-    {"GET", "/v1/topics/{topic}/bans", ROLE_OWN, .handle = bans_handle, .is_volatile = true, .keys = {key_topic},
-        .arguments = {{"subject", &argument_subject, NULL}, {"text", &argument_text, NULL}, ROUTE_PAGED("100")}},
-    {"POST", "/v1/topics/{topic}/bans/lookup", ROLE_OWN, .handle = bans_handle, .has_body = true, .is_volatile = true,
-        .keys = {key_topic}},
     {"GET", "/v1/topics/{topic}/moves", ROLE_READ, .scope = SCOPE_TOPIC, .handle = topics_handle_moves, .keys = {key_topic}},
 
     /* The group. */
     {"GET", "/v1/genesis", ROLE_LIST, .scope = SCOPE_GROUP, .handle = page_handle_genesis},
     {"GET", "/v1/successors", ROLE_LIST, .scope = SCOPE_GROUP, .handle = page_handle_successors},
     {"GET", "/v1/members", ROLE_READ, .handle = reads_handle_members, .arguments = {ROUTE_PAGED("1000")}},
-    {"GET", "/v1/invitation", ROLE_LIST, .handle = invitation_handle, .is_volatile = true},
     {"GET", "/v1/proposals", ROLE_READ, .handle = proposals_handle_list},
     {"GET", "/v1/lanes", ROLE_READ, .handle = history_handle_lanes,
         .arguments = {{"cursor", &argument_cursor, NULL}, {"limit", &argument_batches, "16"}}},
@@ -193,7 +156,6 @@ const struct route routes[] = {
     {"GET", "/v1/health", ROLE_READ, .handle = health_list_handle, .is_volatile = true},
     {"POST", "/v1/reload", ROLE_ADMIN, .handle = status_handle_reload, .is_volatile = true, .worst_disk = HTTP_DISK_FULL},
     {"POST", "/v1/clock", ROLE_ADMIN, .handle = http_clock_handle_trust, .is_volatile = true, .worst_disk = HTTP_DISK_FULL},
-    {"GET", "/v1/followers", ROLE_READ, .handle = followers_handle, .is_volatile = true},
     {"GET", "/v1/token", ROLE_LIST, .scope = SCOPE_GROUP, .handle = access_handle_token, .is_volatile = true},
     {"GET", "/metrics", ROLE_READ, .handle = reads_handle_metrics, .is_volatile = true, .is_probe = true},
     {"GET", "/healthz", ROLE_NONE, .handle = reads_handle_health, .is_volatile = true, .is_probe = true},

@@ -1,6 +1,5 @@
 /* Clients' writes and the fleet's corrections share one lane. If either went past the index, a retry would not be recognised, and a
  * change of a list would not be credited to this member. So both enter the lane here. */
-#include "hosts/best.h"
 #include "http/server/state.h"
 
 void submitting_begin(struct http *http) {
@@ -43,7 +42,7 @@ void submitting_end(struct http *http, uint64_t count) {
     struct item report;
     while (item_take(&reader, &report, NULL) == STATUS_OK) {
         moves_note_report(&http->index->moves, http_machine(http), http->self, &report.tell);
-        best_note_report(http, &report.tell);
+        SERVICES_CALL(http, on_report, http, &report.tell);
     }
     text_free(&http->uncounted);
     submitting_announce(http, count);

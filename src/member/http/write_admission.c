@@ -16,7 +16,6 @@ bool writes_are_possible(struct http *http, enum http_disk worst_disk, enum stat
 /* Room from the reserve also lets a ledger go on that waits for it, so a refused request is taken when it comes again. */
 bool writes_admit(struct request *request) {
     struct http *http = request->http;
-    const char *directory = http->hosts.fleet.directory;
     bool is_for_lane = request->route->arguments[0].kind == &argument_ack;
     enum status why = STATUS_BUSY;
     if (!request->share.has_place) {
@@ -28,7 +27,7 @@ bool writes_admit(struct request *request) {
                         "this member's clock has jumped, so it signs nothing for now; see: credimus status");
         return false;
     }
-    if (request->route->uses_reserve && directory != NULL) (void)reserve_draw(directory);
+    if (request->route->uses_reserve && http->directory != NULL) (void)reserve_draw(http->directory);
     request->submission.is_disk_low = !writes_are_possible(http, HTTP_DISK_ROOM, &why);
     if (writes_are_possible(http, request->route->worst_disk, &why)) return true;
     if (why == STATUS_DISK_FULL)

@@ -175,8 +175,8 @@ static bool writes_have_quorum(const struct http *http) {
 
 void writes_resume(struct request *request) {
     struct submission *s = &request->submission;
-    if (request->hosts.awaits_record) {
-        hosts_resume(request);
+    if (request->resume != NULL) {
+        request->resume(request);
         return;
     }
     carry_settle(request);

@@ -462,7 +462,7 @@ static enum status submit_draft(struct request *request, struct replica_time now
         if (draft->item.kind == ITEM_TELL) objections_foresee(request, &topic.record, &draft->item.tell);
     }
     if (draft->item.kind == ITEM_RETRACT && !objections_defer(request, &draft->item))
-        TRY(hosts_hear_retraction(request->http, &draft->item, ret_refusal));
+        TRY(services_hear_word(request->http, &draft->item, ret_refusal));
     if (draft->item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, draft, ret_refusal));
     bool is_report = draft->item.kind == ITEM_TELL && item_subject_of(&draft->item) == NULL;
     enum status status =

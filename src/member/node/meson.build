@@ -9,7 +9,7 @@ node_commitment_lib = static_library('node_commitment', 'commitment.c', include_
 node_commitment_dep = declare_dependency(link_with: node_commitment_lib, include_directories: wing_includes,
   dependencies: [base_dep, crypto_dep, wire_dep])
 node_lib = static_library('node', 'address_book.c', 'gossip.c', 'peer_info.c', 'announce.c', 'arrival.c', 'carried.c', 'certificate.c', 'clock.c', 'handovers.c', 'founding.c', 'health.c', 'idle.c', 'indexing.c', 'list_copies.c', 'files.c', 'marks.c', 'mending.c', 'members.c', 'node.c', 'notify.c', 'old_key.c', 'salts.c', 'signing_record.c', 'scrub.c', 'ports.c', 'receipt.c', 'reload.c', 'replaced.c', 'restore.c', 'service.c', 'snapshots.c', 'trace.c',
-  '../hosts/allow_upkeep.c', 'authority.c', 'tls_renewal.c',
+  'authority.c', 'tls_renewal.c',
   'cometbft/bridge.c', 'cometbft/consensus.c', 'cometbft/handshake.c', 'cometbft/muting.c',
   'cometbft/state_sync.c', 'cometbft/validators.c',
   c_args: version_argument,

@@ -170,7 +170,7 @@ static void node_on_transport_link(void *context, uint32_t member, bool up) {
     node_log(LOG_INFO, "link to %s is %s", node_member_name(node, member), up ? "up" : "down");
     if (up) node_note_peer_info(node, member);
     if (up) node_clock_hear_peer(node, member);
-    if (up) allow_upkeep_see(node, member);
+    if (up && node->http != NULL) http_on_link(node->http, member);
     if (up) node_gossip_greet(node, member);
     if (up) replica_on_rules(node->replica, member, transport_rules(node->transport, member));
     turn_on_link(&node->turn, node_now(node), member, up);
@@ -287,6 +287,15 @@ static enum status backend_open(void *context, const struct record_belief *belie
     return status;
 }
 
+static bool backend_link(void *context, uint32_t member, const char **ret_name, const char **ret_address) {
+    static char address[TRANSPORT_HOST_BYTES];
+    const struct node *node = context;
+    if (!transport_link_address(node->transport, member, address)) return false;
+    *ret_name = node_member_name(node, member);
+    *ret_address = address;
+    return true;
+}
+
 /* --- stopping --- */
 
 static void node_close_handle(uv_handle_t *handle) {
@@ -312,7 +321,6 @@ static void node_stop(struct node *node, int exit_status) {
     node_close_handle((uv_handle_t *)&node->interrupted);
     node_close_handle((uv_handle_t *)&node->terminated);
     node_clock_close(node);
-    allow_upkeep_close(node);
     node_gossip_close(node);
     node_service_close(node);
 }
@@ -444,7 +452,8 @@ static enum status open_http(struct node *node) {
                                          .tokens = backend_tokens,
                                          .successors = backend_successors,
                                          .reload = node_reload_soon,
-                                         .peer = node_peer};
+                                         .peer = node_peer,
+                                         .link = backend_link};
     const struct http_config config = {.loop = node->loop,
                                        .host = host,
                                        .port = port,
@@ -455,6 +464,7 @@ static enum status open_http(struct node *node) {
                                        .backend = &backend,
                                        .index = node->index,
                                        .services = node->launch->services,
+                                       .commands = node->launch->commands,
                                        .readers = (enum http_readers)node->config->readers,
                                        .public_lists = node->config->public_lists,
                                        .audit_directory = node->config->directory,
@@ -518,7 +528,6 @@ static enum status node_start(struct node *node, bool recover) {
     node_clock_begin(node);
     node_tell_membership(node);
     node_tell_replaced(node);
-    allow_upkeep_begin(node);
     node_gossip_begin(node);
     node_scrub_begin(node);
     node_tidy_soon(node);

@@ -9,7 +9,6 @@
 #include "home/log.h"
 #include "home/member_files.h"
 #include "home/token_file.h"
-#include "hosts/allow_upkeep.h"
 #include "http/http.h"
 #include "index/list_changes.h"
 #include "ledger/ledger.h"
@@ -121,7 +120,6 @@ struct node {
     bool drops_ledger;
     struct transport *transport;
     struct address_book addresses;
-    struct allow_upkeep allow;
     uv_timer_t gossip;    /* gossip.c */
     uint32_t gossip_peer; /* the last to get the whole book */
     bool addresses_unsaved;

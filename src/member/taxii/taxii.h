@@ -26,12 +26,10 @@ extern const struct service taxii_service;
 struct taxii_wanted *taxii_wanted_by(const struct request *request);
 /* Whether an Accept header, which may be NULL, allows TAXII 2.1. */
 bool taxii_is_acceptable(const char *accept);
-/* Refuses a client that wants another media type. */
-enum status taxii_check_accept(const struct request *request, struct refusal *ret_refusal) MUST_USE;
 /* As an error message of TAXII 2.1 (3.6). */
 void taxii_answer_refusal(struct request *request, const struct refusal *refusal);
-/* True when the client speaks TAXII 1; it is answered then. */
-bool taxii_refuse_version_1(struct request *request);
+/* Refuses a client of TAXII 1 at any path, and one that wants another media type at TAXII's. True if it has. */
+bool taxii_screen(struct request *request);
 route_key taxii_key_collection, taxii_key_object;
 extern const struct argument_kind taxii_added_after, taxii_ids, taxii_limit, taxii_next, taxii_spec_versions,
     taxii_types, taxii_versions;

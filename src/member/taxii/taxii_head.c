@@ -50,14 +50,6 @@ bool taxii_is_acceptable(const char *accept) {
     return false;
 }
 
-enum status taxii_check_accept(const struct request *request, struct refusal *ret_refusal) {
-    if (taxii_is_acceptable(head_value(request, MHD_HTTP_HEADER_ACCEPT))) return STATUS_OK;
-    (void)refusal_say(ret_refusal, STATUS_VERSION,
-                      "this server only speaks TAXII 2.1, at " TAXII_DISCOVERY "; send Accept: " TAXII_MEDIA_TYPE);
-    ret_refusal->code = MHD_HTTP_NOT_ACCEPTABLE;
-    return STATUS_VERSION;
-}
-
 /* Refusals. */
 
 /* A malformed parameter is 400 here (3.4). */
@@ -73,7 +65,7 @@ void taxii_answer_refusal(struct request *request, const struct refusal *refusal
 }
 
 /* Such clients show their user a status message, which travels with code 200, and hide the body of an HTTP error. */
-bool taxii_refuse_version_1(struct request *request) {
+static bool taxii_refuse_version_1(struct request *request) {
     struct text text = {0};
     if (head_value(request, "X-TAXII-Content-Type") == NULL) return false;
     text_put_text(&text, "<Status_Message xmlns=\"http://taxii.mitre.org/messages/taxii_xml_binding-1.1\" "
@@ -82,6 +74,18 @@ bool taxii_refuse_version_1(struct request *request) {
                          "</Message></Status_Message>\n");
     answer_header(request, "X-TAXII-Content-Type", "urn:taxii.mitre.org:message:xml:1.1");
     answer_text(request, MHD_HTTP_OK, "application/xml", &text);
+    return true;
+}
+
+bool taxii_screen(struct request *request) {
+    struct refusal refusal;
+    if (taxii_refuse_version_1(request)) return true;
+    if (request->service != &taxii_service || taxii_is_acceptable(head_value(request, MHD_HTTP_HEADER_ACCEPT)))
+        return false;
+    (void)refusal_say(&refusal, STATUS_VERSION,
+                      "this server only speaks TAXII 2.1, at " TAXII_DISCOVERY "; send Accept: " TAXII_MEDIA_TYPE);
+    refusal.code = MHD_HTTP_NOT_ACCEPTABLE;
+    taxii_answer_refusal(request, &refusal);
     return true;
 }
 

@@ -33,7 +33,6 @@ const struct service taxii_service = {
     .request_bytes = sizeof(struct taxii_wanted),
     .takes_basic = true,
     .refuses_repeats = true,
-    .intercept = taxii_refuse_version_1,
-    .check_head = taxii_check_accept,
+    .screen = taxii_screen,
     .refuse = taxii_answer_refusal,
 };

@@ -6,8 +6,6 @@ foreach name : ['causes', 'guard', 'origin', 'receipts', 'router', 'shares']
     suite: 'http')
 endforeach
 test('http audit', executable('test_http_audit', 'test_audit.c', dependencies: [http_dep, jansson, cmocka]), suite: 'http')
-test('openapi', executable('test_http_openapi', 'test_openapi.c', dependencies: [http_dep, cmocka]),
-  env: {'OPENAPI': meson.project_source_root() / 'web' / 'openapi.yaml'}, suite: 'http')
 foreach name : ['answer', 'families', 'head', 'history', 'page', 'proposals', 'questions', 'server', 'waiting', 'writes']
   test(name, executable('test_http_' + name, 'test_' + name + '.c',
       dependencies: [http_world_dep, http_dep, ledger_dep, jansson, cmocka]),

@@ -8,8 +8,6 @@
 
 #include <cmocka.h>
 
-#include "taxii/taxii.h"
-
 static const struct route *expect_route(const char *method, const char *path, const char *pattern, const char *key) {
     struct route_match match;
     assert_int_equal(router_find(routes, method, path, &match), STATUS_OK);
@@ -24,22 +22,6 @@ static void known_paths_then_their_routes(void **state) {
     assert_int_equal(expect_route("GET", "/v1/questions", "/v1/questions", "")->role, ROLE_READ);
     expect_route("GET", "/v1/questions/abc", "/v1/questions/{question}", "abc");
     expect_route("HEAD", "/healthz", "/healthz", "");
-}
-
-static void expect_every_row(const struct route *table) {
-    for (const struct route *row = table; row->method != NULL; row++) {
-        struct route_match match;
-        assert_int_equal(router_find(table, row->method, row->path, &match), STATUS_OK);
-        assert_ptr_equal(match.route, row);
-        for (int i = 0; i < ROUTE_KEYS_MAX; i++) assert_int_equal(match.keys[i].bytes > 0, row->keys[i] != NULL);
-        assert_null(row->arguments[ROUTE_ARGUMENTS_MAX - 1].name);
-    }
-}
-
-static void every_row_then_found_by_its_own_path(void **state) {
-    (void)state;
-    expect_every_row(routes);
-    expect_every_row(taxii_service.routes);
 }
 
 /* A family may have any name: what is a path of its own inside of it is none. */
@@ -132,7 +114,6 @@ static void refusal_then_json_that_cannot_be_broken(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(known_paths_then_their_routes),
-        cmocka_unit_test(every_row_then_found_by_its_own_path),
         cmocka_unit_test(family_with_slashes_in_its_name_then_all_of_it_is_the_key),
         cmocka_unit_test(percent_in_a_path_then_decoded_or_left_alone),
         cmocka_unit_test(unknown_paths_and_methods_then_refused),

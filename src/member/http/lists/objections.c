@@ -229,12 +229,8 @@ enum status objections_pass_on(struct request *request, bool count, struct refus
     struct reader reader = reader_of(slice_of(words->data, count ? words->bytes : 0));
     enum status status = words->failed ? refusal_of(ret_refusal, STATUS_TOO_LARGE, "the objections") : STATUS_OK;
     struct item word;
-    while (status == STATUS_OK && item_take(&reader, &word, NULL) == STATUS_OK) {
-        if (word.kind == ITEM_TELL)
-            own_objections_hear_tell(&request->http->hosts.fleet, &word.tell);
-        else
-            status = hosts_hear_retraction(request->http, &word, ret_refusal);
-    }
+    while (status == STATUS_OK && item_take(&reader, &word, NULL) == STATUS_OK)
+        status = services_hear_word(request->http, &word, ret_refusal);
     text_free(words);
     return status;
 }

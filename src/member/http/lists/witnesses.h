@@ -43,7 +43,7 @@ void objections_foresee(struct request *request, const struct record_topic *topi
 /* A request may be a dry run, or be refused at a later line, so the owner's words on objections wait for its end. Returns whether this
  * retraction, or this queued report on a list's subject, does. */
 bool objections_defer(struct request *request, const struct item *item);
-/* Passes them on to the fleet if they `count`, and forgets them. Fails as own_objections_retract does. */
+/* Passes them on to the services if they `count`, and forgets them. Fails if one refuses. */
 enum status objections_pass_on(struct request *request, bool count, struct refusal *ret_refusal) MUST_USE;
 void objections_handle(struct request *request);
 

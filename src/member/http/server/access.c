@@ -5,7 +5,6 @@
 
 #include "codec/rfc3339.h"
 #include "home/address.h"
-#include "hosts/allowed.h"
 #include "http/server/origin.h"
 #include "http/server/state.h"
 
@@ -64,8 +63,8 @@ struct access_ruling {
     bool is_for_lists; /* it may see or report to only lists, and only these: */
     const struct token_topics *topics;
     enum marking marking;
-    const char *reason;           /* for the audit log */
-    const struct api_token *host; /* the caller's token, if that is a host's */
+    const char *reason;            /* for the audit log */
+    const struct api_token *named; /* the caller's token, if that is a named one */
 };
 
 static enum status access_rule_on_token(const struct request *request, const struct api_token *token,
@@ -76,7 +75,7 @@ static enum status access_rule_on_token(const struct request *request, const str
                                      state == TOKEN_VALID     ? "role"
                                      : state == TOKEN_EXPIRED ? "expired token"
                                                               : "revoked token",
-                                     allow_fleet_is_host(token) ? token : NULL};
+                                     request->caller.has_file ? NULL : token};
     if (state != TOKEN_VALID)
         return refusal_say(ret_refusal, STATUS_UNAUTHORIZED, "the token \"%s\" is %s%s", token->name,
                            token_state_name(state),
@@ -128,7 +127,7 @@ static bool access_may_get_topic(const struct request *request, const struct acc
 static enum status access_rule_on_topic(const struct request *request, struct access_ruling *ruling,
                                         struct refusal *ret_refusal) {
     if (!ruling->is_for_lists || request->topic[0] == '\0') return STATUS_OK;
-    if (lists_wants_ranks(&request->list)) {
+    if (request->wants_ranks) {
         ruling->reason = "role";
         return refusal_say(ret_refusal,
                            ruling->topics == &request->http->public_lists ? STATUS_UNAUTHORIZED : STATUS_NOT_ALLOWED,
@@ -187,7 +186,7 @@ enum status access_check(struct request *request, struct refusal *ret_refusal) {
     if (access_rule(request, &ruling, ret_refusal) != STATUS_OK)
         return access_refuse(request, ruling.reason, ret_refusal);
     request->caller.is_for_lists = ruling.is_for_lists;
-    if (ruling.host != NULL) allowed_see_host(request, ruling.host);
+    if (ruling.named != NULL) services_see_caller(request, ruling.named);
     return request->route->scope == SCOPE_CLOSED ? access_check_topic(request, slice_of(NULL, 0), ret_refusal)
                                                  : STATUS_OK;
 }

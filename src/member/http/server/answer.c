@@ -68,7 +68,7 @@ void answer_problem(struct request *request, const struct refusal *refusal, stru
 
 void answer_refusal(struct request *request, const struct refusal *refusal) {
     struct text text = {0};
-    if (request->service != NULL) {
+    if (request->service != NULL && request->service->refuse != NULL) {
         request->service->refuse(request, refusal);
         return;
     }

@@ -14,4 +14,10 @@ extern const struct argument_kind argument_ack, argument_algorithm, argument_ato
 
 enum status argument_take_bool(const char *value, bool *ret_bool) MUST_USE;
 
+/* For rows of routes. */
+/* clang-format off */
+#define ROUTE_PAGED(limit)  {"cursor", &argument_cursor, NULL}, {"limit", &argument_limit, limit}
+#define ROUTE_TAKES_BACK(disk) .worst_disk = (disk), .uses_reserve = true
+/* clang-format on */
+
 #endif

@@ -31,7 +31,8 @@ static bool caller_hash_password(const char *credentials, struct hash *ret_hash)
 
 /* Basic is for TAXII and lists: a browser remembers it, and would add it to a write that another site has forged. */
 static bool caller_hash_token(const struct request *request, struct hash *ret_hash) {
-    const bool takes_basic = request->service != NULL ? request->service->takes_basic : request->route->takes_basic;
+    const bool takes_basic =
+        (request->service != NULL && request->service->takes_basic) || request->route->takes_basic;
     const char *basic = takes_basic ? caller_credentials(request, "Basic ") : NULL;
     if (basic != NULL) return caller_hash_password(basic, ret_hash);
     const char *bearer = caller_credentials(request, "Bearer ");

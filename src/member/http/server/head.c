@@ -147,20 +147,28 @@ static const struct route *head_routes(const struct request *request) {
     return request->service != NULL ? request->service->routes : routes;
 }
 
-static void head_find_service(struct request *request) {
-    for (const struct service *const *at = request->http->services; *at != NULL; at++) {
-        if (strncmp(request->path, (*at)->prefix, strlen((*at)->prefix)) != 0) continue;
-        request->service = *at;
-        request->service_state = calloc(1, (*at)->request_bytes);
-        CHECK(request->service_state != NULL);
-        return;
-    }
+static void head_set_service(struct request *request, const struct service *service) {
+    request->service = service;
+    if (service->request_bytes == 0) return;
+    request->service_state = calloc(1, service->request_bytes);
+    CHECK(request->service_state != NULL);
 }
 
-static bool head_is_intercepted(struct request *request) {
-    for (const struct service *const *at = request->http->services; *at != NULL; at++)
-        if ((*at)->intercept(request)) return true;
-    return false;
+static void head_find_prefix(struct request *request) {
+    for (const struct service *const *at = request->http->services; *at != NULL && request->service == NULL; at++)
+        if ((*at)->prefix != NULL && strncmp(request->path, (*at)->prefix, strlen((*at)->prefix)) == 0)
+            head_set_service(request, *at);
+}
+
+/* As router_find. A path that the server lacks may be a service's. */
+static enum status head_find_route(struct request *request, struct route_match *ret_match) {
+    enum status found = router_find(head_routes(request), request->method, request->path, ret_match);
+    for (const struct service *const *at = request->http->services;
+         *at != NULL && request->service == NULL && found == STATUS_NOT_FOUND; at++) {
+        found = router_find((*at)->routes, request->method, request->path, ret_match);
+        if (found != STATUS_NOT_FOUND) head_set_service(request, *at);
+    }
+    return found;
 }
 
 static enum status head_refuse_method(struct request *request, const char *path, struct refusal *ret_refusal) {
@@ -172,12 +180,11 @@ static enum status head_refuse_method(struct request *request, const char *path,
     return STATUS_USAGE;
 }
 
-static enum status head_route(struct request *request, const char *method, const char *path,
-                              struct refusal *ret_refusal) {
+static enum status head_route(struct request *request, const char *path, struct refusal *ret_refusal) {
     struct route_match match;
-    enum status found = router_find(head_routes(request), method, path, &match);
+    enum status found = head_find_route(request, &match);
     if (found != STATUS_OK || !match.route->is_probe) TRY(access_check_rate(request, ret_refusal));
-    if (request->service != NULL) TRY(request->service->check_head(request, ret_refusal));
+    if (services_screen(request)) return STATUS_OK;
     if (found == STATUS_NOT_FOUND) return refusal_say(ret_refusal, found, "there is no such path");
     if (found != STATUS_OK) return head_refuse_method(request, path, ret_refusal);
     request->route = match.route;
@@ -200,10 +207,9 @@ void head_read(struct request *request, const char *method, const char *path, co
     request->method = method;
     request->path = path;
     refusal_put_instance(path, request->instance);
-    head_find_service(request);
+    head_find_prefix(request);
     enum status status = head_check_framing(request, version, &refusal);
     if (status == STATUS_OK) status = head_check_size(request, &refusal);
-    if (status == STATUS_OK && head_is_intercepted(request)) return;
-    if (status == STATUS_OK) status = head_route(request, method, path, &refusal);
+    if (status == STATUS_OK) status = head_route(request, path, &refusal);
     if (status != STATUS_OK) answer_refusal(request, &refusal);
 }

@@ -1,15 +1,10 @@
-/* One request: what was asked, and how it is answered. Private to this room. */
+/* One request: what was asked, and how it is answered. Private to this room and the services. */
 #ifndef HTTP_REQUEST_H
 #define HTTP_REQUEST_H
 
 #include <microhttpd.h>
 
 #include "api/cursor.h"
-#include "hosts/bans.h"
-#include "hosts/followers.h"
-#include "hosts/hosts.h"
-#include "hosts/lists.h"
-#include "hosts/sources.h"
 #include "http/http.h"
 #include "http/juries/late_boxes.h"
 #include "http/juries/spot_checks.h"
@@ -174,13 +169,9 @@ struct request {
     bool is_packed;                 /* the answer, by gzip */
     struct receipts_wanted receipt; /* of the route of receipts */
     struct snapshots_wanted chunk;  /* of the route of chunks */
-    struct lists_wanted list;       /* of the route of lists */
     struct deltas_wanted delta;
     struct rounds_wanted rounds;
     struct spot_checks_wanted check;
-    struct hosts_wanted hosts;
-    struct own_answer own;
-    struct own_wanted own_wanted;
     const struct service *service; /* whose path it has; NULL: the API's own */
     void *service_state;
     enum ack ack;
@@ -190,6 +181,7 @@ struct request {
     bool may_be_partial;  /* items before a refused one are kept */
     bool is_dry;          /* check as usual, but keep nothing */
     bool wants_all;       /* of the due questions */
+    bool wants_ranks;     /* of a list's entries, which tell of the reports behind them */
     bool is_lines;
     bool is_binary;          /* the body is a CBOR sequence */
     const char *observation; /* NULL: any */
@@ -233,6 +225,8 @@ struct request {
     uint64_t asked_height; /* the newest executed one when it asked for a certificate or a list */
     struct request *next;
     struct request *previous;
+    void (*resume)(
+        struct request *request); /* of a write that waits for something else than the lane; otherwise NULL */
     struct submission submission;
     struct search *search;
     const struct search_page *page;
@@ -243,7 +237,6 @@ struct request {
     struct docket_run docket;
     struct witnesses_run witnesses;
     struct entries_run entries;
-    struct bans_run bans;
 };
 
 /* answer.c: each request is answered once. */
@@ -286,6 +279,10 @@ const char *head_value(const struct request *request, const char *name);
 
 /* caller.c: the peer's address as text, or NULL if it is unknown. */
 const char *caller_spell_address(const struct request *request, char ret_text[INET6_ADDRSTRLEN]);
+/* Also NULL behind a proxy, where the address is the proxy's, and a header can say anything. */
+static inline const char *caller_spell_own_address(const struct request *request, char ret_text[INET6_ADDRSTRLEN]) {
+    return request->is_proxied ? NULL : caller_spell_address(request, ret_text);
+}
 
 /* access.c: each refusal is noted in the audit log. */
 /* Whether the caller may use the route at all; */

@@ -14,14 +14,8 @@ size_t http_body_bytes_max(const struct http *http) { return http->body_bytes_ma
 struct index *http_index(const struct http *http) {
     return http->index;
 }
-struct lists *http_lists(struct http *http) {
-    return &http->lists;
-}
 struct deltas *http_deltas(struct http *http) {
     return &http->deltas;
-}
-struct followers *http_followers(struct http *http) {
-    return &http->followers;
 }
 const struct share_quotas *http_shares(const struct http *http) { return &http->shares; }
 struct certified *http_certified(struct http *http) {
@@ -58,8 +52,6 @@ const struct metrics_http *http_metrics(struct http *http) {
     http->metrics.is_engine_down = causes_engine_is_down(&situation);
     http->metrics.waiting = http->waiting_count;
     http->metrics.body_bytes = http->bodies_bytes;
-    char trouble[OWN_ALLOWLIST_SENTENCE_BYTES];
-    http->metrics.allow_list_troubles = own_allowlist_troubles(http_allowed(http), trouble);
     if (http->identity != NULL) http->metrics.tls_until_s = https_identity_about(http->identity)->until_us / 1000000;
     http->metrics.disk = http_disk(http);
     http->metrics.connections = http->guard.count;

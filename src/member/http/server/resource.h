@@ -1,11 +1,10 @@
-/* The resources of the API, and all they may ask of the server; struct http is opaque to them. Private to this room. */
+/* The resources of the API, and all they may ask of the server; struct http is opaque to them. Private to this room and the services. */
 #ifndef HTTP_RESOURCE_H
 #define HTTP_RESOURCE_H
 
 #include "api/form.h"
 #include "api/notes.h"
 #include "diagnosis/causes.h"
-#include "hosts/followers.h"
 #include "http/http.h"
 #include "http/server/request.h"
 #include "machine/topic_reads.h"
@@ -50,9 +49,7 @@ void http_put_stale(struct http *http, struct text *text);
 /* The server, and the parts of it that belong to one resource each. */
 size_t http_body_bytes_max(const struct http *http);
 const struct metrics_http *http_metrics(struct http *http);
-struct lists *http_lists(struct http *http);
 struct deltas *http_deltas(struct http *http);
-struct followers *http_followers(struct http *http);
 const struct share_quotas *http_shares(const struct http *http);
 struct certified *http_certified(struct http *http);
 /* Schedules pending background work. */

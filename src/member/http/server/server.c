@@ -163,14 +163,12 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     text_free(&request->submission.asked);
     truths_free(request->submission.truths);
     text_free(&request->evidence.text);
-    text_free(&request->hosts.answer);
-    text_free(&request->own.text);
     text_free(&request->lookup.text);
     filter_free(&request->lookup.filter);
     text_free(&request->witnesses.text);
     free(request->entries.page);
+    if (request->service != NULL && request->service->end_request != NULL) request->service->end_request(request);
     free(request->service_state);
-    bans_free(&request->bans);
     text_free(&request->verdicts.text);
     text_free(&request->docket.lines);
     text_free(&request->docket.calls);
@@ -223,8 +221,7 @@ static void server_on_pulse(uv_timer_t *timer) {
     }
     uint64_t passes = http->index->publisher.passes;
     bool is_more = index_step(http->index);
-    is_more |= stances_step(http);
-    is_more |= sources_step(http);
+    is_more |= objectors_step(http);
     late_asks_step(http);
     check_desk_step(&http->desk);
     is_more |= check_desk_is_due(&http->desk);
@@ -292,8 +289,9 @@ static void server_on_prepare(uv_prepare_t *prepare) {
     http->round_left_ns = waiting_is_in_round(http) ? uv_hrtime() : 0;
 }
 
-static void server_on_handle_closed(uv_handle_t *handle) {
-    struct http *http = handle->data;
+void http_hold(struct http *http) { http->handles++; }
+
+void http_release(struct http *http) {
     if (--http->handles > 0) return;
     audit_close(http->audit);
     https_identity_release(http->identity);
@@ -301,16 +299,14 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     cache_free(http);
     late_cases_free(&http->late);
     deltas_free(&http->deltas);
-    fleet_close(&http->hosts.fleet);
-    if (http->hosts.fleet.record != NULL) sightings_close(http->hosts.fleet.record);
-    source_book_close(&http->sources.book);
-    followers_free(&http->followers);
-    free(http->hosts.records.at);
-    list_file_free(&http->lists);
-    stances_free(&http->lists);
+    objectors_free(&http->objectors);
+    services_free(http);
+    free(http->directory);
     if (http->closed != NULL) http->closed(http->closed_context);
     free(http);
 }
+
+static void server_on_handle_closed(uv_handle_t *handle) { http_release(handle->data); }
 
 static void server_close_handle(struct http *http, uv_handle_t *handle) {
     handle->data = http;
@@ -318,7 +314,7 @@ static void server_close_handle(struct http *http, uv_handle_t *handle) {
 }
 
 /* The handles whose initialisation can't fail. */
-enum { HANDLES_CERTAIN = 7 };
+enum { HANDLES_CERTAIN = 6 };
 
 static void close_handles(struct http *http) {
     server_close_handle(http, (uv_handle_t *)&http->timer);
@@ -326,9 +322,9 @@ static void close_handles(struct http *http) {
     server_close_handle(http, (uv_handle_t *)&http->prepare);
     server_close_handle(http, (uv_handle_t *)&http->pulse);
     server_close_handle(http, (uv_handle_t *)&http->idle);
-    server_close_handle(http, (uv_handle_t *)&http->hosts.timer);
     server_close_handle(http, (uv_handle_t *)&http->round);
-    if (http->handles > HANDLES_CERTAIN) server_close_handle(http, (uv_handle_t *)&http->poll);
+    if (http->has_poll) server_close_handle(http, (uv_handle_t *)&http->poll);
+    SERVICES_CALL(http, close, http);
 }
 
 /* Opening. */
@@ -360,7 +356,8 @@ static struct MHD_Daemon *start_daemon(struct http *http, int listener) {
 static bool server_open_handles(struct http *http) {
     const union MHD_DaemonInfo *info = MHD_get_daemon_info(http->daemon, MHD_DAEMON_INFO_EPOLL_FD);
     if (info == NULL || uv_poll_init(http->loop, &http->poll, info->epoll_fd) != 0) return false;
-    http->handles++;
+    http->has_poll = true;
+    http_hold(http);
     return uv_poll_start(&http->poll, UV_READABLE, server_on_readable) == 0 &&
            uv_prepare_start(&http->prepare, server_on_prepare) == 0 &&
            uv_timer_start(&http->pulse, server_on_pulse, PULSE_SOON_MS, 0) == 0;
@@ -369,8 +366,7 @@ static bool server_open_handles(struct http *http) {
 static void init_handles(struct http *http) {
     int failed = uv_timer_init(http->loop, &http->timer) | uv_timer_init(http->loop, &http->deadlines) |
                  uv_prepare_init(http->loop, &http->prepare) | uv_timer_init(http->loop, &http->pulse) |
-                 uv_idle_init(http->loop, &http->idle) | uv_timer_init(http->loop, &http->hosts.timer) |
-                 uv_idle_init(http->loop, &http->round);
+                 uv_idle_init(http->loop, &http->idle) | uv_idle_init(http->loop, &http->round);
     CHECK(failed == 0); /* libuv documents no failure of these */
     http->timer.data = http->deadlines.data = http->prepare.data = http->poll.data = http->pulse.data = http;
     http->idle.data = http;
@@ -424,6 +420,7 @@ static struct http *server_create(const struct http_config *config) {
     http->identity = https_identity_hold(config->identity);
     http->body_bytes_max = config->body_bytes_max != 0 ? config->body_bytes_max : HTTP_BODY_BYTES_MAX;
     server_set_access(http, config);
+    http->directory = config->audit_directory != NULL ? strdup(config->audit_directory) : NULL;
     http->audit = audit_open(config->audit_directory);
     replica_status(http_replica(http), &status);
     http->self = status.self;
@@ -451,12 +448,12 @@ enum status http_open(const struct http_config *config, struct http **ret_http, 
     http->port = port;
     init_handles(http);
     spot_checks_open_desk(http);
-    hosts_open(http, config->audit_directory);
-    source_book_open(&http->sources.book, config->audit_directory);
+    services_open(http, config);
     http->daemon = start_daemon(http, listener);
     if (http->daemon == NULL || !server_open_handles(http)) {
         (void)snprintf(ret_detail, detail_bytes, "the HTTP server cannot be started on port %u of %s", port, host);
         if (http->daemon != NULL) MHD_stop_daemon(http->daemon);
+        http->is_closing = true;
         close_handles(http);
         return STATUS_IO;
     }

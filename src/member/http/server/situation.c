@@ -4,7 +4,6 @@
 #include "base/num.h"
 #include "diagnosis/causes.h"
 #include "home/backup_mark.h"
-#include "hosts/applied.h"
 #include "http/server/state.h"
 
 /* A member that has been out of touch for this long is stale. That covers a start, a restart of a peer, and a burst. */
@@ -35,13 +34,6 @@ static void http_look_at_tls(const struct http *http, struct situation *s) {
     s->tls_until_us = https_identity_about(http->identity)->until_us;
 }
 
-static void http_look_at_hosts(const struct http *http, struct situation *s) {
-    const struct sighting_host *host = fleet_find_overstep(&http->hosts.fleet, &s->overstep.hosts);
-    if (host == NULL) return;
-    s->overstep.host = host->name;
-    s->overstep.why = sighting_fate_words(host->overstep);
-}
-
 void http_look(struct http *http, struct situation *ret_situation) {
     const struct http_backend *backend = http_backend(http);
     struct replica_reach reach;
@@ -60,17 +52,11 @@ void http_look(struct http *http, struct situation *ret_situation) {
 }
 
 static void situation_look_at_upkeep(struct http *http, struct situation *s) {
-    const struct fleet *fleet = &http->hosts.fleet;
-    s->upkeep.sightings_trouble = sightings_trouble(fleet->record);
-    s->upkeep.were_sightings_damaged = sightings_was_damaged(fleet->record);
     s->upkeep.are_tokens_unusable = caller_table(http)->is_unusable;
     s->upkeep.is_taxii_damaged = sidecar_is_damaged(&http->index->publisher.collection);
-    s->upkeep.has_backup_failed = backup_mark_tells_failure(fleet->directory);
+    s->upkeep.has_backup_failed = backup_mark_tells_failure(http->directory);
     s->upkeep.outdated_backup =
         http->backend.outdated_backup != NULL ? http->backend.outdated_backup(http->backend.context) : NULL;
-    s->upkeep.fullest = fleet_find_fullest(fleet);
-    s->upkeep.followers = followers_look(http);
-    s->upkeep.keeper = applied_find_keeper(http);
     s->upkeep.kept = http_kept(http);
 }
 
@@ -78,13 +64,12 @@ void http_look_at_all(struct http *http, struct situation *ret_situation) {
     http_look(http, ret_situation);
     situation_look_at_members(http_replica(http), http->self, ret_situation);
     http_look_at_tls(http, ret_situation);
-    ret_situation->allowed = http_allowed(http);
-    http_look_at_hosts(http, ret_situation);
-    stances_look(http, ret_situation);
-    sources_look(http, ret_situation);
+    objectors_look(http, ret_situation);
     witnesses_look(http_machine(http), ret_situation);
     ret_situation->room = machine_room(http_machine(http), ret_situation->status.self);
     situation_look_at_upkeep(http, ret_situation);
+    SERVICES_CALL(http, look, http, ret_situation);
+    http->metrics.allow_list_troubles = ret_situation->allowed.troubles;
 }
 
 static bool situation_is_current(struct http *http) {

@@ -12,6 +12,7 @@
 #include "http/server/audit.h"
 #include "http/server/guard.h"
 #include "http/server/resource.h"
+#include "http/server/services.h"
 
 /* Cached answers about questions. */
 enum { CACHE_SLOTS = 1024 };
@@ -44,6 +45,8 @@ struct http {
     struct http_backend backend;
     struct index *index;
     const struct service *const *services;   /* ended by NULL */
+    void **service_states;                   /* owned, in that order */
+    char *directory;                         /* the member's; owned, or NULL */
     struct api_token tokens[ROLE_ADMIN + 1]; /* those of the files, by role; ROLE_NONE: there is none */
     const struct token_table *tokens_seen;   /* the named ones, borrowed; NULL: they may have changed */
     bool is_pumping;
@@ -63,7 +66,8 @@ struct http {
     uv_prepare_t prepare; /* answers waiting requests at the end of each turn */
     uv_idle_t idle;       /* runs while a long read waits */
     uv_idle_t round;      /* runs while waiting reads are being looked at */
-    unsigned handles;     /* of the loop, not closed yet */
+    unsigned handles;     /* of the loop, not closed yet; also those of services */
+    bool has_poll;
     bool is_closing;
     void (*closed)(void *context);
     void *closed_context;
@@ -112,11 +116,8 @@ struct http {
     struct caller_seen readers_seen[CALLERS_SEEN_MAX];
     struct events events;
     struct streams streams;
-    struct lists lists;
+    struct objectors_watch objectors;
     struct deltas deltas;
-    struct hosts hosts;
-    struct followers followers;
-    struct sources sources;
     struct check_desk desk;
     struct late_cases late;
     struct late_asks late_asks;

@@ -246,7 +246,7 @@ static void note_executed(struct http *http, const struct replica_event *event) 
 
 void http_on_event(struct http *http, const struct replica_event *event) {
     events_take(&http->events, http_replica(http), event);
-    fleet_on_event(&http->hosts.fleet, event);
+    SERVICES_CALL(http, on_event, http, event);
     if (event->kind == EVENT_EPOCH) http->absences = (struct absences){.latest_us = 0};
     switch (event->kind) {
     case EVENT_BELIEF: absences_on_change(&http->absences, http_machine(http), event->change); return;
@@ -287,7 +287,7 @@ void http_committed(struct http *http, struct replica_place own) {
     }
     uint64_t since_us;
     (void)http_is_stale(http, &since_us); /* notes how long it was current, also while nobody reads */
-    hosts_on_commit(http);
+    SERVICES_CALL(http, on_commit, http);
     stream_publish(http);
     bool has_streams = stream_settle(http);
     http_hurry(http);

@@ -1,4 +1,4 @@
-/* The table of routes beside web/openapi.yaml, both ways: paths, methods, arguments. The file is read by its lines, as it
+/* The server's and the hosts' routes beside web/openapi.yaml, both ways: paths, methods, arguments. The file is read by its lines, as it
  * is written: paths at two spaces, methods at four, a parameter's name before its place. */
 #include "http/server/router.h"
 
@@ -9,6 +9,8 @@
 #include <stdlib.h>
 
 #include <cmocka.h>
+
+#include "hosts/service.h"
 
 enum { OPERATIONS_MAX = 128, ARGUMENTS_MAX = ROUTE_ARGUMENTS_MAX, LINE_BYTES = 1024 };
 
@@ -142,9 +144,18 @@ static const struct operation *find_operation(const struct route *route) {
     return NULL;
 }
 
+/* NULL after the last. */
+static const struct route *route_after(const struct route *route) {
+    if (route[1].method != NULL) return route + 1;
+    for (const struct route *row = routes; row->method != NULL; row++)
+        if (row == route) return hosts_service.routes;
+    return NULL;
+}
+
 static void every_route_then_in_the_document(void **state) {
     (void)state;
-    for (const struct route *route = routes; route->method != NULL; route++) assert_non_null(find_operation(route));
+    for (const struct route *route = routes; route != NULL; route = route_after(route))
+        assert_non_null(find_operation(route));
 }
 
 static void every_operation_of_the_document_then_a_route(void **state) {
@@ -152,7 +163,7 @@ static void every_operation_of_the_document_then_a_route(void **state) {
     for (unsigned i = 0; i < document.operations_count; i++) {
         const struct operation *operation = &document.operations[i];
         unsigned found = 0;
-        for (const struct route *route = routes; route->method != NULL; route++) {
+        for (const struct route *route = routes; route != NULL; route = route_after(route)) {
             char path[128];
             normalize(route->path, path);
             found += strcmp(route->method, operation->method) == 0 && strcmp(path, operation->path) == 0;
@@ -170,7 +181,7 @@ static unsigned count_arguments(const struct route *route) {
 
 static void arguments_then_the_same_in_both(void **state) {
     (void)state;
-    for (const struct route *route = routes; route->method != NULL; route++) {
+    for (const struct route *route = routes; route != NULL; route = route_after(route)) {
         const struct operation *operation = find_operation(route);
         assert_non_null(operation);
         if (operation->arguments_count != count_arguments(route))
@@ -183,7 +194,7 @@ static void arguments_then_the_same_in_both(void **state) {
 
 static void open_to_everybody_then_the_same_in_both(void **state) {
     (void)state;
-    for (const struct route *route = routes; route->method != NULL; route++) {
+    for (const struct route *route = routes; route != NULL; route = route_after(route)) {
         const struct operation *operation = find_operation(route);
         assert_non_null(operation);
         assert_int_equal(operation->is_open, route->role == ROLE_NONE);
