@@ -33,7 +33,7 @@ endif
 
 planted_bugs = get_option('planted_bugs') or get_option('canaries')
 if planted_bugs
-  # Known bugs for the simulator to find (src/common/base/planted_bug.h); one at a time, and only when asked for.
+  # Known bugs for the simulator to find (src/engine/common/base/planted_bug.h); one at a time, and only when asked for.
   add_project_arguments('-DCREDIMUS_PLANTED_BUGS', language: 'c')
 endif
 
@@ -41,6 +41,8 @@ endif
 version_argument = '-DCREDIMUS_VERSION="' + meson.project_version() + '"'
 
 fs = import('fs')
+# The engine and its unit tests also build in a tree that has no other part.
+has_tools = fs.is_dir('src/cmd')
 
 sodium = dependency('libsodium', version: '>=1.0.18')
 libcrypto = dependency('libcrypto', version: '>=3.0')
@@ -75,8 +77,12 @@ if cmocka.found() and (quick or get_option('optimization') in ['2', '3'])
 endif
 threads = dependency('threads')
 
-# The floors, from the ground up (docs/ARCHITECTURE.md). A room declares <room>_dep.
+# The layers, from the ground up (docs/ARCHITECTURE.md). A module declares <module>_dep.
 subdir('src')
+if not has_tools
+  subdir('tests')
+  subdir_done()
+endif
 program_dir = get_option('bindir')
 wheel_dep = declare_dependency()
 if get_option('python')

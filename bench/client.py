@@ -13,7 +13,7 @@ import compare
 from groups import Cluster, Credimus, CredimusCbor, print_rounds
 
 BUILD = pathlib.Path(sys.argv[1]).resolve()
-LIBRARY = ctypes.CDLL(str(BUILD / "src/application/session/libcredimus-client.so"))
+LIBRARY = ctypes.CDLL(str(BUILD / "src/engine/application/session/libcredimus-client.so"))
 OPTIONS, READING = struct.Struct("N5PI0P"), struct.Struct("N4PQI0Q")  # as in <credimus/client.h>
 ACK_LOCAL = 1
 

@@ -213,7 +213,7 @@ class C:
     COMMITTED, FINAL, ID_BYTES, PATIENCE_MS = 0, 2, 16, 60_000
 
     def __init__(self, cluster: Cluster) -> None:
-        path = pathlib.Path(cluster.binary).parent / "src/application/session/libcredimus-client.so"
+        path = pathlib.Path(cluster.binary).parent / "src/engine/application/session/libcredimus-client.so"
         self.library, self.client = ctypes.CDLL(str(path)), ctypes.c_void_p()
         self.library.credimus_client_error.restype = ctypes.c_char_p
         self.kept: list[ctypes.Array[ctypes.c_char]] = []

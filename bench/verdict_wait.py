@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from groups import Cluster
 
 BUILD = pathlib.Path(sys.argv[1]).resolve()
-LIBRARY = ctypes.CDLL(str(BUILD / "src/application/session/libcredimus-client.so"))
+LIBRARY = ctypes.CDLL(str(BUILD / "src/engine/application/session/libcredimus-client.so"))
 OPTIONS = struct.Struct("N5PI0P")  # as in <credimus/client.h>
 WAITS_S = 0.1, 4, 25  # The last is longer than a member holds one request.
 

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "crypto/sha256.h"
-#include "import/allowed.h"
-#include "import/allowed_typed.h"
+#include "feeds/allowed.h"
+#include "feeds/allowed_typed.h"
 #include "require.h"
 #include "sightings/allow_fleet.h"
 

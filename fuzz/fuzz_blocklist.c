@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "codec/utf8.h"
-#include "import/allowed.h"
+#include "feeds/allowed.h"
 #include "publish/blocklist.h"
 #include "publish/cutouts.h"
 #include "require.h"

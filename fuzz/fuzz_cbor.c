@@ -4,7 +4,7 @@
 
 #include "codec/cbor.h"
 
-#include "../tests/unit/codec/cbor_oracle.h"
+#include "../tests/unit/engine/codec/cbor_oracle.h"
 #include "require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

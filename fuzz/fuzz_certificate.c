@@ -1,7 +1,7 @@
 /* Fuzz target: a certificate file whose form is accepted is written again byte for byte, and whatever is verified
  * against a fixed genesis is what its four members signed. The records inside are decoded and written again too:
  * no signature guards them here. */
-#include "../tests/unit/verifier/sample_log.h"
+#include "../tests/unit/engine/verifier/sample_log.h"
 #include "fuzz_wire.h"
 #include "verifier/verify.h"
 

@@ -1,7 +1,7 @@
 /* Fuzz target: whatever verifies about a topic is true of the state that the seeds were signed for. They come from
  * tests/oracle/topics.py, whose group has the sample keys. Its only list has "a" and "b" as malicious and "c" as
  * disputed. In a second state it has covers: all below "c.example" is listed, but for "ok.c.example". */
-#include "../tests/unit/wire/sample.h"
+#include "../tests/unit/engine/wire/sample.h"
 #include "fuzz_wire.h"
 #include "verifier/verify.h"
 

@@ -1,7 +1,7 @@
-/* Fuzz target: the keys of two subjects, which a newline parts, obey the laws of tests/unit/wire/cover_oracle.c. */
+/* Fuzz target: the keys of two subjects, which a newline parts, obey the laws of tests/unit/engine/wire/cover_oracle.c. */
 #include <stdio.h>
 
-#include "../tests/unit/wire/cover_oracle.h"
+#include "../tests/unit/engine/wire/cover_oracle.h"
 #include "fuzz_wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {

@@ -2,7 +2,7 @@
 #include <jansson.h>
 
 #include "fuzz_exchange.h"
-#include "reader/intel/envelope.h"
+#include "reader/envelope.h"
 
 static void envelope_check(struct slice input, envelope_reader *read, const char *key) {
     static struct tokens tokens;

@@ -1,4 +1,4 @@
-/* What the fuzz targets of src/collector/reader share: what must hold of a file that is taken and of one that is refused. */
+/* What the fuzz targets of src/tables/reader share: what must hold of a file that is taken and of one that is refused. */
 #ifndef FUZZ_FUZZ_EXCHANGE_H
 #define FUZZ_FUZZ_EXCHANGE_H
 
@@ -6,8 +6,8 @@
 
 #include "base/num.h"
 #include "codec/utf8.h"
+#include "formats/exchange.h"
 #include "import/weigh/model.h"
-#include "reader/exchange.h"
 #include "require.h"
 #include "subject/subject.h"
 #include "wire/field.h"

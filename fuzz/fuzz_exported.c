@@ -1,7 +1,7 @@
 /* Fuzz target: a jury's exported ballots, and what `fit` counts in them. Liars never make a jury look better. */
 #include <stdlib.h>
 
-#include "import/jury/exported.h"
+#include "jury/exported.h"
 #include "require.h"
 
 enum { FUZZ_JUDGES_MAX = 10, FUZZ_ONE_IN = 3 };

@@ -5,8 +5,8 @@
 #include "api/form.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
+#include "feeds/submit/own_page.h"
 #include "fuzz_wire.h"
-#include "import/submit/own_page.h"
 
 static void check_refusal(const struct refusal *refusal, enum status status) {
     struct text text = {0};

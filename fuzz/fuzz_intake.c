@@ -1,7 +1,7 @@
 /* Fuzz target: any file, from its packed bytes to its claims. Every claim is a canonical subject, and appears once.
  * Only names reach below, and an exception lies within a cover. A list that stays in entries, as for `combine`, claims the same. */
+#include "feeds/weigh/claims.h"
 #include "fuzz_exchange.h"
-#include "import/weigh/claims.h"
 #include "reader/unpack.h"
 #include "text/scan.h"
 

@@ -3,7 +3,7 @@
 #include <zlib.h>
 
 #include "arrays/draw.h"
-#include "import/jury/kept_votes.h"
+#include "jury/kept_votes.h"
 #include "reader/layout/layouts.h"
 #include "require.h"
 #include "text/text.h"

@@ -2,8 +2,8 @@
  * and kinship in it is mutual. The same bytes are read as the set's well-known services, each of which is a URL or one network. */
 #include <stdlib.h>
 
-#include "cmd/import/list_set_file.h"
 #include "cmd/setup/well_known.h"
+#include "lists_cli/feed/list_set_file.h"
 #include "require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

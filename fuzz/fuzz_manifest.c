@@ -1,8 +1,8 @@
 /* Fuzz target: manifests of static MISP feeds. No name can leave the folder, and a second JSON reader finds them all. */
 #include <jansson.h>
 
+#include "formats/intel/manifest.h"
 #include "fuzz_exchange.h"
-#include "reader/intel/manifest.h"
 
 static void manifest_check(const struct manifest *manifest, struct slice input) {
     json_t *json = json_loadb((const char *)input.data, input.bytes, JSON_REJECT_DUPLICATES, NULL);

@@ -1,6 +1,6 @@
 /* Fuzz target: misbehaviour proofs against a fixed set of members. A proof whose form is accepted is written again byte
  * for byte; one that verifies convicts the one member whose key the seeds were signed with, and fits the form. */
-#include "../tests/unit/wire/sample.h"
+#include "../tests/unit/engine/wire/sample.h"
 #include "fuzz_wire.h"
 #include "wire/proof.h"
 #include "wire/report.h"

@@ -1,5 +1,5 @@
 /* Fuzz target: a belief, state or topic record, or a list's entry, that is accepted is written again byte for byte. */
-#include "../tests/unit/wire/sample.h"
+#include "../tests/unit/engine/wire/sample.h"
 #include "fuzz_wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {

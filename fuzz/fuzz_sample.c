@@ -2,7 +2,7 @@
  * answers are never overwritten, and no shown text changes how its sheet is read. */
 #include <stdlib.h>
 
-#include "import/jury/sample_sheet.h"
+#include "jury/sample_sheet.h"
 #include "require.h"
 #include "text/stream.h"
 

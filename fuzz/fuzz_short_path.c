@@ -1,5 +1,5 @@
 /* Fuzz target: tables of predictions mean the same with and without the short path. Two bytes choose options and the size of pieces. */
-#include "../tests/unit/import/both_paths.h"
+#include "../tests/unit/labels/jury/both_paths.h"
 #include "require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);

@@ -2,10 +2,10 @@
  * the filter, is not allowed, and is taken again unchanged, as it is when it comes from the spool. */
 #include <stdlib.h>
 
+#include "formats/echo.h"
+#include "formats/table/detections.h"
 #include "home/clock_guard.h"
 #include "publish/sighting.h"
-#include "reader/echo.h"
-#include "reader/table/detections.h"
 #include "require.h"
 #include "wire/field.h"
 

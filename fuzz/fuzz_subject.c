@@ -2,7 +2,7 @@
  * from the STIX pattern that it makes. A dotted quad is read as the C library reads it. */
 #include <stdlib.h>
 
-#include "../tests/unit/subject/quad_oracle.h"
+#include "../tests/unit/engine/subject/quad_oracle.h"
 #include "codec/utf8.h"
 #include "require.h"
 #include "subject/subject.h"

@@ -2,7 +2,7 @@
  * refusal has a reason. */
 #include <stdlib.h>
 
-#include "cmd/spot/table/spot_table.h"
+#include "labels_cli/spot/table/spot_table.h"
 #include "require.h"
 
 enum { FUZZ_TYPED_ROWS = 5, FUZZ_TYPED_CLASSES = 2 };

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "../tests/unit/machine/workload.h"
+#include "../tests/unit/engine/machine/workload.h"
 #include "snapshot_genesis.h"
 
 static void snapshot_seeds_write_seed(const char *folder, uint64_t height, struct slice seed) {

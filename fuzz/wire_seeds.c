@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../tests/unit/verifier/sample_log.h"
-#include "../tests/unit/wire/sample.h"
+#include "../tests/unit/engine/verifier/sample_log.h"
+#include "../tests/unit/engine/wire/sample.h"
 #include "codec/cbor.h"
 #include "wire/proof.h"
 

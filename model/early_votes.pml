@@ -1,4 +1,4 @@
-/* One view under the ordering contract of src/core/replica/README.md, "Ordering contract", with disks and crashes. It checks what agreement.pml
+/* One view under the ordering contract of src/engine/core/replica/README.md, "Ordering contract", with disks and crashes. It checks what agreement.pml
  * takes for granted:
  *
  *   - no honest member casts two votes that conflict;

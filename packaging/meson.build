@@ -39,7 +39,7 @@ source_unit = configure_file(input: 'systemd/credimus-source@.service.in', outpu
   configuration: report_values, install_dir: unit_dir)
 station_unit = configure_file(input: 'systemd/credimus-station@.service.in', output: 'credimus-station@.service',
   configuration: unit_values, install_dir: unit_dir)
-fail2ban_unban = executable('fail2ban-unban', '../src/cmd/fail2ban_unban.c', include_directories: source_root,
+fail2ban_unban = executable('fail2ban-unban', '../src/lists/lists_cli/fail2ban_unban.c', include_directories: source_root,
   dependencies: [fail2ban_dep], install: true, install_dir: get_option('libexecdir') / 'credimus')
 unban_unit = configure_file(input: 'systemd/credimus-unban.service.in', output: 'credimus-unban.service',
   configuration: unit_values + {'libexecdir': get_option('prefix') / get_option('libexecdir')}, install_dir: unit_dir)
@@ -63,11 +63,11 @@ foreach folder : ['docs', 'examples']
   install_subdir(meson.project_source_root() / folder, install_dir: doc_dir, install_tag: 'doc')
 endforeach
 foreach file : ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'model/README.md', 'web/openapi.yaml',
-  'src/core/agreement/README.md', 'src/core/retired/README.md', 'src/core/retired/calibration/README.md',
-  'src/core/replica/README.md', 'src/core/machine/README.md', 'src/core/README.md', 'src/README.md',
-  'src/common/belief/README.md', 'src/common/wire/README.md', 'src/member/README.md', 'src/member/abci/README.md',
-  'src/core/standing/README.md', 'src/collector/README.md', 'src/host/README.md',
-  'src/common/conformal/README.md', 'src/verify/README.md',
+  'src/engine/core/agreement/README.md', 'src/engine/core/retired/README.md', 'src/engine/core/retired/calibration/README.md',
+  'src/engine/core/replica/README.md', 'src/engine/core/machine/README.md', 'src/engine/core/README.md', 'src/README.md',
+  'src/engine/common/belief/README.md', 'src/engine/common/wire/README.md', 'src/engine/member/README.md', 'src/engine/member/abci/README.md',
+  'src/engine/core/standing/README.md', 'src/tables/README.md', 'src/lists/host/README.md',
+  'src/engine/common/conformal/README.md', 'src/engine/verify/README.md',
   'src/testing/lab/README.md',
   'src/testing/sim/README.md', 'tests/README.md', 'bench/README.md', 'packaging/README.md']
   install_data('..' / file, install_dir: doc_dir / fs.parent(file), install_tag: 'doc')

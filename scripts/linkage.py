@@ -28,7 +28,7 @@ class Linkage:
         sources = {os.path.join(folder, entry["output"]): os.path.relpath(os.path.join(folder, entry["file"]))
                    for entry in entries if ".a.p/" in entry["output"] and entry["output"].startswith("src/")}
         sources = {built: source for built, source in sources.items()
-                   if source.startswith("src/") and source != "src/verify/library/check.c" and os.path.exists(built)}
+                   if source.startswith("src/") and source != "src/engine/verify/library/check.c" and os.path.exists(built)}
         listing = subprocess.run(["nm", "-APg", *sources], capture_output=True, text=True, check=True).stdout
         rows = [(sources[built[:-1]], name, kind) for built, name, kind, *_ in map(str.split, listing.splitlines())]
         homes = {name: source for source, name, kind in rows if kind != "U"}

@@ -10,12 +10,15 @@ if get_option('b_sanitize') == 'none' and not meson.is_cross_build()
   cmocka = declare_dependency(dependencies: cmocka, link_args: compiler.get_supported_link_arguments('-fuse-ld=mold'))
 endif
 
-# Unit tests mirror src/: tests/unit/<room>/test_<file>.c, one executable a file.
-foreach room : rooms
-  if fs.exists('unit' / room / 'meson.build')
-    subdir('unit' / room)
+# Unit tests mirror src/: tests/unit/<part>/<module>/test_<file>.c, one executable a file.
+foreach module : modules
+  if fs.exists('unit' / module / 'meson.build')
+    subdir('unit' / module)
   endif
 endforeach
+if not has_tools
+  subdir_done()
+endif
 foreach suite : ['vectors', 'scenario', 'library', 'python', 'docs', 'standards', 'packaging', 'cluster', 'cometbft',
   'compat', 'browser', 'scripts']
   if fs.exists(suite / 'meson.build')

@@ -1,4 +1,4 @@
-// The page of `credimus spot-check --web`: one case at a time, by keyboard. All state is the server's (src/cmd/spot/page/spot_desk.c).
+// The page of `credimus spot-check --web`: one case at a time, by keyboard. All state is the server's (src/labels/labels_cli/spot/page/spot_desk.c).
 // Invariant: a key counts only while its case is on the screen, and the next case shows only after the answer is on disk.
 import { FEW_CLASSES, classKeys, findClasses } from './checker_classes.js';
 import { own, remember } from './checker_trail.js';

@@ -1,5 +1,5 @@
 // A track record over time: the right, wrong and undecided questions of each hypothesis, and each member's reputation. These are the
-// plots of src/verify/figures/track_html.c, with the answers so far as their time.
+// plots of src/engine/verify/figures/track_html.c, with the answers so far as their time.
 import { chart } from './chart.js';
 import { bar, html, svg, table, theirs } from './dom.js';
 import { figure, plural, timeOf } from './format.js';

@@ -1,4 +1,4 @@
-// Whether one can act on a valid certificate. It follows the table of src/verify/verifier/judge.c, and shares its vectors.
+// Whether one can act on a valid certificate. It follows the table of src/engine/verify/verifier/judge.c, and shares its vectors.
 import { errorsOf } from './tracked.js';
 
 const ONE_IN = 99;

@@ -1,5 +1,5 @@
 // What a certified question says in place of a probability: why it has no verdict, and its track record in the words of
-// src/common/wire/questions/track_words.c.
+// src/engine/common/wire/questions/track_words.c.
 import { html, theirList, theirs } from './dom.js';
 import { figure, plural, timeOf } from './format.js';
 import { errorsOf, totalOf } from './tracked.js';

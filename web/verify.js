@@ -1284,7 +1284,7 @@ const namesOf = ({ belief, topic, subject, check, report }) => (report
 const supportOf = ({ belief }) => (belief?.status === 1n ? Number(belief.support) : 0);
 
 /** Whether so many right verdicts, or more, come up at most one time in twenty at an accuracy of `p` millionths. It rounds as
- *  src/verify/verifier/accuracy.c does. @type {(verdicts: bigint, right: bigint, p: bigint) => boolean} */
+ *  src/engine/verify/verifier/accuracy.c does. @type {(verdicts: bigint, right: bigint, p: bigint) => boolean} */
 function isAccuracyShown(verdicts, right, p) {
   const one = 1n << 60n;
   let [term, tail, head, i] = [one, one, 0n, right];

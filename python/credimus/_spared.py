@@ -1,4 +1,4 @@
-"""What no list may block, whatever its members report, as in src/common/publish/filter.c.
+"""What no list may block, whatever its members report, as in src/engine/common/publish/filter.c.
 
 Of the Public Suffix List it knows only that a single label is one.
 """

@@ -32,7 +32,7 @@ from ._library import HYPOTHESES_MAX, MEMBERS_MAX, UNREADABLE
 from ._reading import Reading, Scale, class_in, classes_of, is_lone, unmarked
 
 _Dialect = tuple[bool | None, Scale | None, object]  # the last arguments of a `Reading`
-# Words that are no votes in a file, unless the classes are named (src/collector/reader/field/meaning.c).
+# Words that are no votes in a file, unless the classes are named (src/tables/reader/field/meaning.c).
 _ABSTAINING = re.compile(
     r"|-1|--?|[\u2013\u2014?]|\[\]|\{\}|#?n/a|na|null|nil|none|nan|skip(ped)?|unknown|abstain\w*|abstention|unsure"
     r"|uncertain|unclear|undecided|undetermined|inconclusive|pending|tie|no.?(vote|answer|data|opinion)"

@@ -3,13 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/options.h"
+#include "cli/terminal/named_files.h"
 #include "client/cleartext.h"
 #include "cmd/commands.h"
-#include "cmd/confined/confined.h"
-#include "cmd/lists/this_host.h"
-#include "cmd/options.h"
-#include "cmd/terminal/named_files.h"
 #include "home/owner.h"
+#include "lists_cli/lookup/this_host.h"
+#include "tables_cli/confined/confined.h"
 
 /* NULL: it has none. */
 static const char *acting_directory(const struct invocation *invocation) {

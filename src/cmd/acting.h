@@ -3,7 +3,7 @@
 #ifndef CMD_ACTING_H
 #define CMD_ACTING_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 
 /* Runs the command. Root acts for the owner of its `directory`, and is root again afterwards. */
 int command_run(const struct invocation *invocation);

@@ -1,6 +1,6 @@
 /* The subcommands, in the order in which the help lists them. */
 #include "cmd/commands.h"
-#include "cmd/follow/outlet_kinds.h"
+#include "lists_cli/follow/outlet_kinds.h"
 
 #include <stddef.h>
 

@@ -1,8 +1,8 @@
-/* The table of subcommands (cmd/command.h), and how the help and the manual group it. */
+/* The table of subcommands (cli/command.h), and how the help and the manual group it. */
 #ifndef CMD_COMMANDS_H
 #define CMD_COMMANDS_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 
 /* The heading that comes before this command, or NULL if it belongs under the previous one. */
 const char *commands_heading(const struct command *command);

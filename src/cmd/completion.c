@@ -1,9 +1,9 @@
 /* credimus completion: generates shell completions from the table of subcommands, so the two can't disagree. */
-#include "cmd/options.h"
+#include "cli/options.h"
 
 #include <string.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "cmd/commands.h"
 
 static bool has_two_words(const struct command *command) { return strchr(command->name, ' ') != NULL; }

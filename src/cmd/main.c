@@ -4,16 +4,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
+#include "cli/typo.h"
 #include "cmd/acting.h"
 #include "cmd/commands.h"
-#include "cmd/lists/allow.h"
 #include "cmd/manual_page.h"
-#include "cmd/options.h"
-#include "cmd/spot/spot_check.h"
-#include "cmd/terminal/screen.h"
-#include "cmd/typo.h"
 #include "enforce/firewall_child.h"
 #include "health/troubles.h"
+#include "labels_cli/spot/spot_check.h"
+#include "lists_cli/allow/allow.h"
 #include "text/removed.h"
 
 /* How many arguments make up the command's name: 1 or 2, or 0 if they don't match. */

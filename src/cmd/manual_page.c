@@ -7,9 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/terminal/pager.h"
 #include "cmd/commands.h"
 #include "cmd/setup/site.h"
-#include "cmd/terminal/pager.h"
 
 #define MANUAL_FOLDER "manual"
 

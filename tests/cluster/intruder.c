@@ -27,8 +27,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "cmd/confined/confined.h"
 #include "confine/child.h"
+#include "tables_cli/confined/confined.h"
 
 int seccomp_load(void *filter);
 int curl_easy_perform(void *curl);

@@ -29,7 +29,7 @@ QUESTION_S = 20
 QUESTIONS_KEPT = 3
 # A life of a process counts once it is as old as this; what it has then it may keep.
 WARM_UP_S = 120
-# SQLite keeps pages of the ledger up to cache_size (src/member/ledger/ledger.c), so memory may grow with each height until that is full, which takes
+# SQLite keeps pages of the ledger up to cache_size (src/engine/member/ledger/ledger.c), so memory may grow with each height until that is full, which takes
 # an hour or so. What comes to it are pools and tables of fixed sizes that are touched for the first time.
 LEDGER_CACHE_BYTES = 128 << 20
 GROWTH_RSS_BYTES_A_HEIGHT = 8 << 10

@@ -14,7 +14,7 @@ from cluster import ENGINE, Cluster, Member, Refused
 from hosts import Host, reported
 
 DISK_BYTES = 128 << 20
-LOW_BYTES = 64 << 20  # src/member/node/node.c refuses evidence below
+LOW_BYTES = 64 << 20  # src/engine/member/node/node.c refuses evidence below
 RESERVE_BYTES = 4 << 20
 
 

@@ -1,4 +1,4 @@
-"""Walks the cases of loss of src/member/ledger/loss.c on real files. A start, `status`, `log --check`, both kinds of
+"""Walks the cases of loss of src/engine/member/ledger/loss.c on real files. A start, `status`, `log --check`, both kinds of
 backup and `restore` judge each alike, and a backup that is not whole displaces nothing.
 Backups also work on disks like exFAT and NFS.
 
@@ -19,7 +19,7 @@ from pathlib import Path
 
 from cluster import Cluster, Member
 
-TABLE = Path(__file__).resolve().parents[2] / "src" / "member" / "ledger" / "loss.c"
+TABLE = Path(__file__).resolve().parents[2] / "src" / "engine" / "member" / "ledger" / "loss.c"
 BLOCK, REPORTS = 4096, 12
 KEEP = ("--all", "--keep", "2")
 

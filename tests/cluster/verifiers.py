@@ -32,7 +32,7 @@ def output_of(*command: str | Path) -> str:
 
 def example_program(cluster: Cluster) -> Path:
     program = Path(cluster.directory, "verify")
-    library = Path(cluster.binary).resolve().parent / "src" / "verify" / "library"
+    library = Path(cluster.binary).resolve().parent / "src" / "engine" / "verify" / "library"
     if not program.exists():
         source = ROOT / "examples" / "verify" / "verify.c"
         linking = f"-L{library}", f"-Wl,-rpath,{library}", "-lcredimus"

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Calibration (src/core/retired/calibration/README.md) a second time: slow, plain, in Python's integers, and the text of its cases.
+"""Calibration (src/engine/core/retired/calibration/README.md) a second time: slow, plain, in Python's integers, and the text of its cases.
 
 usage: tests/oracle/calibration.py infer    < cases > results
        tests/oracle/calibration.py vectors  > tests/vectors/calibration/cases.txt
        tests/oracle/calibration.py again    < cases > the cases with their results, as in a file of vectors
        tests/oracle/calibration.py random SEED COUNT > cases
 
-It shares no code with src/core/retired/calibration and goes about copies differently: every pair has a table of its own. Numbers
+It shares no code with src/engine/core/retired/calibration and goes about copies differently: every pair has a table of its own. Numbers
 with a Q are fixed point with 12 fractional bits; // and >> round down.
 
 A case is a line "case NAME MEMBERS LABELS KIND", where KIND is 0 or 1 for the two rules of version 1 and 2 for version 2;

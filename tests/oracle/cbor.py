@@ -1,4 +1,4 @@
-"""Deterministic CBOR (RFC 8949, section 4.2.1), the subset of docs/clients/formats.md, written apart from src/common/codec: integers, byte and text
+"""Deterministic CBOR (RFC 8949, section 4.2.1), the subset of docs/clients/formats.md, written apart from src/engine/common/codec: integers, byte and text
 strings, arrays, maps, null, tags."""
 
 

@@ -4,7 +4,7 @@
 usage: tests/oracle/formats.py [--write] tests/vectors/formats/vectors.json
 
 Nothing here is taken from the C: the encoder is cbor.py, the signatures are ed25519.py. Without --write it makes everything
-again and compares it with the file, byte for byte; tests/vectors/formats holds src/common/wire against the same file.
+again and compares it with the file, byte for byte; tests/vectors/formats holds src/engine/common/wire against the same file.
 """
 import base64
 import json

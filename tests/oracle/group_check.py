@@ -1,6 +1,6 @@
 """Every daemon runs the same code, so their equal summaries can't show that it is right. This reads and computes a
 group's spot check by "Ballot boxes" and "The group's spot check" in docs/clients/formats.md, and by
-src/common/conformal/README.md."""
+src/engine/common/conformal/README.md."""
 
 import bisect
 from collections import Counter

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Belief, flip margin and ranges of a pool, apart from the C and in whole numbers
-(src/common/belief/README.md, "Mode pool").
+(src/engine/common/belief/README.md, "Mode pool").
 
 usage: tests/oracle/pool.py tests/vectors/pool/vectors.json            compares itself with a search over all
 coalitions, and the cases with the file tests/oracle/pool.py --write tests/vectors/pool/vectors.json    writes the file

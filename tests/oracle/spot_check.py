@@ -1,4 +1,4 @@
-"""A stored sample must give one table for ever. This follows src/common/conformal/README.md, and no code."""
+"""A stored sample must give one table for ever. This follows src/engine/common/conformal/README.md, and no code."""
 
 import struct
 from fractions import Fraction

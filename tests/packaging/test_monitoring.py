@@ -51,12 +51,12 @@ def promtool(*arguments):
 
 def main():
     names = ["http/metrics.c", "http/health_list.c", "api/influence.c"]
-    names += [f"hosts/{name}.c" for name in ("followers", "hosts", "sources", "host_records")]
     names += [f"diagnosis/{name}.c" for name in ("causes", "health_assets", "health_group", "health_checks", "health_dissent", "health_tracks", "absences")]
-    code = "".join(read("src", "member", name) for name in names)
-    code += read("src", "common", "health", "troubles.h")
+    code = "".join(read("src", "engine", "member", name) for name in names)
+    code += "".join(read("src", "lists", "member", "hosts", f"{name}.c") for name in ("followers", "hosts", "sources", "host_records"))
+    code += read("src", "engine", "common", "health", "troubles.h")
     told = set(re.findall(r'"([a-z0-9_]+)"', code))
-    told |= {f"follow_{name}" for name in re.findall(r'"([a-z0-9_]+)"', read("src", "host", "follow", "vitals.c"))}
+    told |= {f"follow_{name}" for name in re.findall(r'"([a-z0-9_]+)"', read("src", "lists", "host", "follow", "vitals.c"))}
     rules = read("packaging", "monitoring", "credimus.rules.yml")
     dashboard = json.loads(read("packaging", "monitoring", "credimus.dashboard.json"))
     used = metrics_used("\n".join(line for line in rules.splitlines() if not line.lstrip().startswith("#")))

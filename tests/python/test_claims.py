@@ -234,7 +234,7 @@ class Claims(unittest.TestCase):
         self.assertTrue(all(map(blocks, ["192.0.2.4", "192.169.0.1", "bad.example"])))
 
     def test_the_reserved_networks_are_the_commands(self) -> None:
-        source = (Path(__file__).parents[2] / "src/common/publish/filter.c").read_text()
+        source = (Path(__file__).parents[2] / "src/engine/common/publish/filter.c").read_text()
         self.assertEqual(tuple(re.findall(r'"([0-9a-f.:]+/\d+)"', source)), RESERVED_NETWORKS)
 
     def test_entries_have_their_reach_and_witnesses(self) -> None:

@@ -1,8 +1,9 @@
 # The simulator's own binary: every *.script here has a *.trace that it must print.
 # Signatures are remembered by the linker's --wrap in this binary; the daemon's binary has nothing of it.
 cmd = meson.project_source_root() / 'src' / 'cmd'
+cli = meson.project_source_root() / 'src' / 'engine' / 'cli'
 simulator = ['simulate.c', cmd / 'try/sim.c', cmd / 'try/sim_options.c', cmd / 'try/lab_program.c',
-  cmd / 'try/memory_disk.c', cmd / 'options.c', cmd / 'command.c', cmd / 'sibling.c', cmd / 'terminal/screen.c', cmd / 'typo.c']
+  cmd / 'try/memory_disk.c', cli / 'options.c', cli / 'command.c', cli / 'sibling.c', cli / 'terminal/screen.c', cli / 'typo.c']
 wrapped = ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign', '-Wl,--wrap=local_find_member']
 simulate = executable('simulate', simulator, 'signature_memo.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
   override_options: file_by_file, link_args: wrapped)
@@ -100,7 +101,7 @@ endforeach
 # To a sanitizer the bugs are real.
 if get_option('b_sanitize') == 'none' and not quick
   # Reading the list of bugs makes Meson search again when it changes.
-  fs.read('../../src/common/base/planted_bug.h')
+  fs.read('../../src/engine/common/base/planted_bug.h')
   planted = run_command('grep', '-rlF', '--include=*.c', '--exclude-dir=cmd', 'planted_bug.h"', meson.project_source_root() / 'src',
     check: true).stdout().strip().split('\n')
   simulate_planted = executable('simulate-planted', simulator, planted, 'signature_memo.c', c_args: '-DCREDIMUS_PLANTED_BUGS',

@@ -2,8 +2,8 @@
 #include <malloc.h>
 #include <stdio.h>
 
+#include "cli/options.h"
 #include "cmd/commands.h"
-#include "cmd/options.h"
 #include "cmd/try/lab_program.h"
 
 const struct command *const commands[] = {&command_sim, NULL};

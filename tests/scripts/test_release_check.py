@@ -29,11 +29,11 @@ AFFECTS = {
     "src/cmd/ask/ask.c": {"upgrades"},
     "src/cmd/setup/undo.c": {"upgrades", "jails"},
     "src/testing/sim/attacks/new.c": {"upgrades", "sim"},
-    "src/core/README.md": set(),
-    "src/core/lane/lane.c": CHECKS,
-    "src/common/wire/item.c": CHECKS,
-    "src/common/crypto/trie.c": CHECKS,
-    "src/common/belief/questions/trimmed.c": CHECKS,
+    "src/engine/core/README.md": set(),
+    "src/engine/core/lane/lane.c": CHECKS,
+    "src/engine/common/wire/item.c": CHECKS,
+    "src/engine/common/crypto/trie.c": CHECKS,
+    "src/engine/common/belief/questions/trimmed.c": CHECKS,
     "models/in no row": CHECKS,
 }
 
@@ -84,8 +84,8 @@ class ReleaseCheck(Project):
         self.assertRegex(self.check("model", expect=1, DO="echo x >model/agreement.pml"), "model +outdated")
 
     def test_a_new_root_has_not_checked_what_is_not_committed(self) -> None:
-        self.write("src/core/new.c", "")
-        self.assertRegex(self.check("debian-12", expect=1), "debian-12 +outdated.*src/core/new.c")
+        self.write("src/engine/core/new.c", "")
+        self.assertRegex(self.check("debian-12", expect=1), "debian-12 +outdated.*src/engine/core/new.c")
         self.commit()
         self.assertIn("debian-12.log", self.check("debian-12"))
 

@@ -5,7 +5,7 @@ test('formats encoded apart', find_program('python3'),
 test('formats', executable('test_vectors_formats', 'formats/test_formats.c', dependencies: [verifier_dep, jansson, cmocka]),
   args: formats_vectors, suite: 'vectors')
 
-# The same for the belief of pools: tests/unit/belief holds src/belief against the file.
+# The same for the belief of pools: tests/unit/engine/belief holds src/belief against the file.
 test('pool reckoned apart', find_program('python3'),
   args: [meson.project_source_root() / 'tests' / 'oracle' / 'pool.py', meson.current_source_dir() / 'pool' / 'vectors.json'],
   suite: ['vectors', 'slow'])

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "cli/client/evidence.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/ask/titles.h"
-#include "cmd/client/evidence.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
-#include "cmd/terminal/screen.h"
 #include "home/config.h"
 #include "text/fields.h"
 

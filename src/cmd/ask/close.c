@@ -1,7 +1,7 @@
 /* credimus close: closes a question that this member asked, decided or not. */
-#include "cmd/client/evidence.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
+#include "cli/client/evidence.h"
+#include "cli/command.h"
+#include "cli/options.h"
 
 enum { OPTION_ACK };
 

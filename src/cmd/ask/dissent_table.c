@@ -2,8 +2,8 @@
 
 #include <stdio.h>
 
-#include "cmd/client/client.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/client.h"
+#include "cli/terminal/screen.h"
 #include "quorum/quorum.h"
 #include "standing/dissent.h"
 

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "cmd/client/evidence.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/evidence.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "verifier/accuracy.h"
 
 enum { OPTION_CLOSE };

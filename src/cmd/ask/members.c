@@ -3,16 +3,16 @@
 #include <string.h>
 
 #include "base/rules.h"
+#include "cli/client/client.h"
+#include "cli/client/rules.h"
+#include "cli/command.h"
+#include "cli/terminal/screen.h"
 #include "cmd/ask/dissent_table.h"
-#include "cmd/ask/record_view.h"
-#include "cmd/client/client.h"
-#include "cmd/client/rules.h"
-#include "cmd/command.h"
-#include "cmd/lists/influence_view.h"
 #include "cmd/operate/purpose.h"
 #include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
-#include "cmd/terminal/screen.h"
+#include "lists_cli/lookup/influence_view.h"
+#include "sensors_cli/record_view.h"
 
 enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48, CLOCK_ENTRIES_PER_LINE = 16, CLOCK_COLUMN = NAME_COLUMNS + 3 * 8 };
 

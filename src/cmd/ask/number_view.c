@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cmd/client/client.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/client.h"
+#include "cli/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "home/config.h"
 

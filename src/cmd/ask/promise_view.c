@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cmd/client/client.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/client.h"
+#include "cli/terminal/screen.h"
 
 enum { PROMISE_NAMED_MAX = 12, PROMISE_TEXT_BYTES = 512 };
 

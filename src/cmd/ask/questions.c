@@ -8,11 +8,11 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "cli/client/client.h"
+#include "cli/terminal/pager.h"
+#include "cli/terminal/screen.h"
 #include "cmd/ask/number_view.h"
-#include "cmd/client/client.h"
 #include "cmd/rounds/case_view.h"
-#include "cmd/terminal/pager.h"
-#include "cmd/terminal/screen.h"
 
 enum { PAGE = 1000, TEXT_BYTES = 1024 };
 

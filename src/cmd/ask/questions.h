@@ -2,7 +2,7 @@
 #ifndef CMD_QUESTIONS_H
 #define CMD_QUESTIONS_H
 
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
 
 /* Which of them; all zeros: all. */
 struct questions_filter {

@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cmd/client/evidence.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
-#include "import/submit/source.h"
+#include "cli/client/evidence.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "feeds/submit/source.h"
 #include "text/fields.h"
 
 enum { OPTION_ACK, OPTION_TOPIC };

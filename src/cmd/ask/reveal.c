@@ -2,10 +2,10 @@
  * its key, so the user has nothing to remember. */
 #include <stdio.h>
 
-#include "cmd/client/evidence.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/evidence.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 
 enum { OPTION_ACK };
 

@@ -3,11 +3,11 @@
 #include <time.h>
 
 #include "base/check.h"
-#include "cmd/client/evidence.h"
-#include "cmd/client/find_question.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/evidence.h"
+#include "cli/client/find_question.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "subject/subject.h"
 #include "text/fields.h"
 #include "wire/lists/cover.h"

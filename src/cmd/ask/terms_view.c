@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/client/client.h"
 #include "cmd/ask/number_view.h"
-#include "cmd/client/client.h"
 
 static double terms_view_value(const json_t *terms, const char *name) {
     return json_number_value(json_object_get(terms, name));

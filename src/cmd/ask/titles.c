@@ -7,12 +7,12 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "cli/client/client.h"
+#include "cli/terminal/screen.h"
 #include "client/submission.h"
-#include "cmd/client/client.h"
-#include "cmd/import/engine.h"
-#include "cmd/terminal/screen.h"
 #include "home/keys.h"
 #include "import/submit/deliver.h"
+#include "tables_cli/engine.h"
 #include "text/text.h"
 #include "wire/field.h"
 

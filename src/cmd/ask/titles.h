@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
 
 /* `question` has the terms, and gets each line's title and subject in turn. Prints the ids, or the error, and returns the exit status. */
 int titles_ask(const struct invocation *invocation, const char *path, json_t *question, const char *ack);

@@ -1,7 +1,7 @@
 #include "cmd/ask/undecided.h"
 
-#include "cmd/client/client.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/client.h"
+#include "cli/terminal/screen.h"
 
 bool undecided_print(FILE *out, const json_t *belief) {
     char text[256];

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
 #include "home/owner.h"
 #include "node/cometbft_terms.h"
 

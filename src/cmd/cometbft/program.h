@@ -5,7 +5,7 @@
 #include <limits.h>
 
 #include "base/bytes.h"
-#include "cmd/command.h"
+#include "cli/command.h"
 
 /* The absolute path of $COMETBFT, or else of `cometbft` on the PATH or in ~/go/bin. COMMAND_DONE, or COMMAND_REFUSED after saying how
  * to get it. */

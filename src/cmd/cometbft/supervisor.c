@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
 #include "cmd/cometbft/home.h"
 #include "cmd/cometbft/program.h"
 #include "cmd/try/processes.h"

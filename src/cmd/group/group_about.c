@@ -1,8 +1,8 @@
 #include "cmd/group/group_about.h"
 
 #include "base/check.h"
+#include "cli/terminal/screen.h"
 #include "cmd/group/fingerprint.h"
-#include "cmd/terminal/screen.h"
 #include "verifier/support.h"
 
 enum { NAME_COLUMNS_MAX = 32, TEXT_BYTES = CONFIG_ADDRESS_BYTES };

@@ -12,10 +12,10 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
 #include "cmd/cometbft/settings.h"
 #include "cmd/group/group_about.h"
-#include "cmd/options.h"
-#include "cmd/terminal/output.h"
 #include "cmd/try/testnet.h"
 #include "codec/note.h"
 #include "crypto/secret.h"

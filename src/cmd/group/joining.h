@@ -2,7 +2,7 @@
 #ifndef CMD_JOINING_H
 #define CMD_JOINING_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "cmd/group/card.h"
 
 struct newcomer {

@@ -1,8 +1,8 @@
 /* credimus key: makes a member's key, and shows the public half that goes into the genesis. */
 #include <stdio.h>
 
-#include "cmd/command.h"
-#include "cmd/options.h"
+#include "cli/command.h"
+#include "cli/options.h"
 #include "crypto/secret.h"
 #include "home/keys.h"
 

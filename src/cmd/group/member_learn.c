@@ -1,5 +1,5 @@
 /* credimus member learn: updates a member that was away while the others changed their keys. The handovers are
- * verified from this directory's genesis (cmd/client/succession.h), and are used only to connect (node/members.c). */
+ * verified from this directory's genesis (cli/client/succession.h), and are used only to connect (node/members.c). */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,9 +7,9 @@
 
 #include "base/check.h"
 #include "base/region.h"
-#include "cmd/client/succession.h"
-#include "cmd/options.h"
-#include "cmd/terminal/output.h"
+#include "cli/client/succession.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
 #include "wire/handover_file.h"
 
 enum { OPTION_URL, OPTION_TOKEN };

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cmd/terminal/screen.h"
+#include "cli/terminal/screen.h"
 #include "wire/questions/track_terms.h"
 
 /* The members after the change, as the keys of a new object. */

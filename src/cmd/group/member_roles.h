@@ -2,7 +2,7 @@
 #ifndef CMD_MEMBER_ROLES_H
 #define CMD_MEMBER_ROLES_H
 
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
 
 /* For a proposal as it is posted. It says nothing of other changes than adding or removing a member. */
 void member_roles_warn(struct client *client, const json_t *proposal);

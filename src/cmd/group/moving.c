@@ -7,8 +7,8 @@
 #include <uv.h>
 
 #include "base/check.h"
+#include "cli/options.h"
 #include "cmd/group/joining.h"
-#include "cmd/options.h"
 #include "wire/notice.h"
 
 /* A reload takes one turn of the member's loop. */

@@ -2,7 +2,7 @@
 #ifndef CMD_MOVING_H
 #define CMD_MOVING_H
 
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
 #include "cmd/group/card.h"
 
 /* After a vote to add the card's owner. A member without an address may be all that the newcomer could learn from, so it

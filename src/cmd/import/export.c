@@ -1,5 +1,5 @@
 /* credimus export: writes the group's beliefs as STIX 2.1 indicators, CSV or JSON, reading through the API. Block
- * lists are left to cmd/lists/topic_list.h.
+ * lists are left to lists_cli/lookup/topic_list.h.
  *
  * It holds one page of beliefs at a time.
  *
@@ -14,24 +14,24 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/ask/record_view.h"
-#include "cmd/client/client.h"
-#include "cmd/client/markings.h"
-#include "cmd/command.h"
+#include "cli/client/client.h"
+#include "cli/client/markings.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/progress.h"
+#include "cli/terminal/screen.h"
 #include "cmd/import/export_questions.h"
-#include "cmd/lists/list_output.h"
-#include "cmd/lists/topic_list.h"
-#include "cmd/options.h"
 #include "cmd/rounds/ballots.h"
 #include "cmd/rounds/case_view.h"
-#include "cmd/terminal/output.h"
-#include "cmd/terminal/progress.h"
-#include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "crypto/sha256.h"
 #include "home/owner.h"
+#include "lists_cli/lookup/list_output.h"
+#include "lists_cli/lookup/topic_list.h"
 #include "publish/cutouts.h"
 #include "publish/indicator.h"
+#include "sensors_cli/record_view.h"
 #include "subject/pattern.h"
 #include "subject/title.h"
 #include "text/array.h"

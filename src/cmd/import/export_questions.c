@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "cmd/terminal/output.h"
+#include "cli/terminal/output.h"
 #include "cmd/verify/reliance.h"
 #include "codec/rfc3339.h"
 #include "text/scan.h"

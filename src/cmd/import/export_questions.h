@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
 
 struct export_questions {
     const struct invocation *invocation;

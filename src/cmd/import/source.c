@@ -4,15 +4,15 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/commands.h"
-#include "cmd/import/engine.h"
-#include "cmd/import/run_note.h"
-#include "cmd/operate/traffic_view.h"
-#include "cmd/options.h"
-#include "cmd/report/taken_back.h"
-#include "cmd/terminal/screen.h"
+#include "feeds/submit/source.h"
 #include "home/tokens.h"
-#include "import/submit/source.h"
+#include "lists_cli/feed/run_note.h"
+#include "lists_cli/lookup/traffic_view.h"
+#include "lists_cli/report/taken_back.h"
+#include "tables_cli/engine.h"
 #include "wire/field.h"
 
 static int source_list_run(const struct invocation *invocation) {

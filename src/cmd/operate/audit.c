@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "client/connection.h"
 #include "cmd/operate/audit_reader.h"
-#include "cmd/options.h"
-#include "cmd/terminal/screen.h"
 
 enum { OPTION_EVENT, OPTION_NAME, OPTION_SINCE, OPTION_BATCH };
 

@@ -1,7 +1,7 @@
 #include "cmd/operate/causes.h"
 
+#include "cli/terminal/screen.h"
 #include "client/connection.h"
-#include "cmd/terminal/screen.h"
 #include "health/remedies.h"
 
 enum { TEXT_BYTES = 512 };

@@ -9,10 +9,10 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
-#include "cmd/command.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/operate/reach.h"
-#include "cmd/options.h"
-#include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "home/config.h"
 #include "ledger/ledger.h"

@@ -19,10 +19,10 @@
 #include <dirent.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/command.h"
+#include "cli/client/client.h"
+#include "cli/command.h"
+#include "cli/options.h"
 #include "cmd/operate/redact.h"
-#include "cmd/options.h"
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
 #include "home/keys.h"

@@ -1,8 +1,8 @@
 #include "cmd/operate/glance.h"
 
-#include "cmd/lists/wall_view.h"
+#include "cli/terminal/screen.h"
 #include "cmd/operate/notifier.h"
-#include "cmd/terminal/screen.h"
+#include "lists_cli/lookup/wall_view.h"
 
 enum { GLANCE_NAMES = 4 };
 

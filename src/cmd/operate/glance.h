@@ -3,7 +3,7 @@
 #ifndef CMD_GLANCE_H
 #define CMD_GLANCE_H
 
-#include "cmd/lists/inquiry.h"
+#include "lists_cli/lookup/inquiry.h"
 
 /* `status` is all that --json would print. A glance leaves out too much for a group, and for a member with other work. */
 bool glance_suffices(const struct ban_inquiry *inquiry, const json_t *status);

@@ -8,12 +8,12 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "client/cleartext.h"
-#include "cmd/follow/outlet_kinds.h"
-#include "cmd/lists/inquiry.h"
 #include "follow/journal.h"
 #include "home/directory.h"
 #include "home/keys.h"
 #include "home/owner.h"
+#include "lists_cli/follow/outlet_kinds.h"
+#include "lists_cli/lookup/inquiry.h"
 #include "text/scan.h"
 
 /* Whoever is locked out does not wait long, and a check must end before its plugin's patience does. */

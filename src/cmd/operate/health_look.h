@@ -4,12 +4,12 @@
 #define CMD_HEALTH_LOOK_H
 
 #include "cmd/operate/notifier.h"
-#include "cmd/setup/host_settings.h"
 #include "enforce/wall.h"
 #include "fail2ban/fail2ban_socket.h"
 #include "fail2ban/jails.h"
 #include "follow/stored.h"
 #include "health/member_health.h"
+#include "lists_cli/follow/host_settings.h"
 
 #define HEALTH_FOLLOWER_UNIT "credimus-follow@nftables"
 

@@ -4,11 +4,11 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
 #include "client/connection.h"
 #include "cmd/commands.h"
 #include "cmd/operate/audit_reader.h"
-#include "cmd/options.h"
-#include "cmd/terminal/output.h"
 #include "crypto/secret.h"
 #include "crypto/sha256.h"
 #include "home/keys.h"

@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "cli/client/local.h"
 #include "client/connection.h"
-#include "cmd/client/local.h"
 #include "cmd/operate/health_view.h"
 #include "home/keys.h"
 #include "home/owner.h"

@@ -3,7 +3,7 @@
 #ifndef CMD_NOTIFIER_H
 #define CMD_NOTIFIER_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "home/config.h"
 
 /* The one that the package's timer runs. */

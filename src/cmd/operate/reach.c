@@ -9,8 +9,8 @@
 #include <uv.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/client.h"
+#include "cli/terminal/screen.h"
 #include "home/directory.h"
 #include "node/address_book.h"
 #include "node/peer_info.h"

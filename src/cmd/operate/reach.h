@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "cmd/operate/trouble.h"
 #include "home/config.h"
 

@@ -8,11 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/sibling.h"
 #include "cmd/operate/handoff.h"
 #include "cmd/operate/services.h"
-#include "cmd/options.h"
-#include "cmd/sibling.h"
 #include "home/log.h"
 #include "home/owner.h"
 #include "node/node.h"

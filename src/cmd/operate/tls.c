@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "cmd/options.h"
+#include "cli/options.h"
 #include "codec/rfc3339.h"
 #include "crypto/secret.h"
 #include "home/keys.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cmd/options.h"
+#include "cli/options.h"
 #include "crypto/secret.h"
 #include "home/keys.h"
 #include "home/owner.h"

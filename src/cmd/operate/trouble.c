@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/rules.h"
-#include "cmd/terminal/screen.h"
+#include "cli/terminal/screen.h"
 
 /* Each sentence contains the address once. */
 static const struct {

@@ -11,11 +11,11 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/describe.h"
-#include "cmd/terminal/screen.h"
 #include "home/backup_mark.h"
 #include "home/config.h"
 #include "home/interrupt.h"

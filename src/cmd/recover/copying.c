@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "cmd/terminal/progress.h"
+#include "cli/terminal/progress.h"
 #include "home/directory.h"
 #include "node/cometbft_terms.h"
 

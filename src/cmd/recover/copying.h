@@ -3,7 +3,7 @@
 #ifndef CMD_COPYING_H
 #define CMD_COPYING_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "recovery/checked_copy.h"
 
 /* A progress bar, as a checked_copy_meter. */

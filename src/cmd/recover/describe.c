@@ -1,6 +1,6 @@
 /* Texts in items are safe to print: wire/ has checked that they are UTF-8 without control characters. */
 #include "cmd/recover/describe.h"
-#include "cmd/terminal/screen.h"
+#include "cli/terminal/screen.h"
 
 #include "api/render.h"
 #include "base/check.h"

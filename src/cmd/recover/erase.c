@@ -6,11 +6,11 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
+#include "cli/client/client.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/recover/describe.h"
-#include "cmd/terminal/screen.h"
 #include "home/config.h"
 #include "ledger/erase.h"
 

@@ -3,13 +3,13 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "cli/options.h"
 #include "cmd/group/group_about.h"
-#include "cmd/options.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/snapshot_case.h"
-#include "cmd/spot/group/lapse.h"
 #include "codec/rfc3339.h"
 #include "home/directory.h"
+#include "labels_cli/spot/group/lapse.h"
 #include "recovery/continue.h"
 
 enum {

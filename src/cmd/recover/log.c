@@ -6,10 +6,10 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/recover/describe.h"
-#include "cmd/terminal/screen.h"
 #include "codec/rfc3339.h"
 #include "home/config.h"
 #include "ledger/check.h"

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/options.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/snapshot_case.h"
-#include "cmd/spot/group/lapse.h"
-#include "cmd/terminal/screen.h"
+#include "labels_cli/spot/group/lapse.h"
 #include "recovery/refound.h"
 
 enum { OPTION_GENESIS, OPTION_ROSTER, OPTION_ALSO, OPTION_WITHOUT, OPTION_KEYS, OPTION_UNCERTIFIED };

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
+#include "cli/command.h"
+#include "cli/options.h"
 #include "cmd/recover/copying.h"
 #include "cmd/recover/describe.h"
 #include "home/config.h"

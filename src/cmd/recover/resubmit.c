@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/command.h"
+#include "cli/client/client.h"
+#include "cli/command.h"
 #include "codec/cbor.h"
 #include "home/keys.h"
 #include "home/owner.h"

@@ -3,7 +3,7 @@
 #ifndef CMD_SNAPSHOT_CASE_H
 #define CMD_SNAPSHOT_CASE_H
 
-#include "cmd/verify/pinned.h"
+#include "cli/client/pinned.h"
 #include "recovery/last_state.h"
 #include "verifier/snapshot.h"
 #include "wire/snapshot_file.h"

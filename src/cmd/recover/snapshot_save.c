@@ -7,11 +7,11 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/options.h"
+#include "cli/client/client.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/progress.h"
 #include "cmd/recover/snapshot_case.h"
-#include "cmd/terminal/output.h"
-#include "cmd/terminal/progress.h"
 #include "home/interrupt.h"
 #include "home/owner.h"
 

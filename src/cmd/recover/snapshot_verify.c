@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/options.h"
+#include "cli/options.h"
 #include "cmd/recover/snapshot_case.h"
 #include "cmd/verify/signers.h"
 #include "codec/rfc3339.h"

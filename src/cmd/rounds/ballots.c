@@ -3,12 +3,12 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/client/markings.h"
+#include "cli/client/client.h"
+#include "cli/client/markings.h"
+#include "cli/terminal/output.h"
 #include "cmd/rounds/case_view.h"
 #include "cmd/rounds/round_view.h"
-#include "cmd/terminal/output.h"
-#include "import/jury/exported.h"
+#include "jury/exported.h"
 #include "publish/case_table.h"
 #include "text/stream.h"
 #include "wire/juries/docket.h"

@@ -3,7 +3,7 @@
 #ifndef CMD_BALLOTS_H
 #define CMD_BALLOTS_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 
 /* `topic` is NULL if its option is missing, and `path` for standard output. Returns COMMAND_DONE, or prints the error and returns
  * the exit status. */

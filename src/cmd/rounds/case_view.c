@@ -4,8 +4,8 @@
 
 #include "base/num.h"
 #include "belief/questions/promise_words.h"
-#include "cmd/client/client.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/client.h"
+#include "cli/terminal/screen.h"
 #include "wire/terms.h"
 
 enum { CASE_VIEW_NAME_COLUMNS = 20, CASE_VIEW_TEXT_BYTES = 512 };

@@ -3,7 +3,7 @@
 #ifndef CMD_CASE_VIEW_H
 #define CMD_CASE_VIEW_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 
 /* From the fields "one_in", "by_class" and, if it is there, "members". */
 void case_view_print_promise(const json_t *jury);

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
 
 enum { ROUND_PATH_BYTES = 3 * SUBJECT_BYTES_MAX + TOPIC_NAME_BYTES_MAX + 256 };
 

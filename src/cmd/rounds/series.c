@@ -1,9 +1,9 @@
 /* credimus series: the sealed rounds of a series, or the current round of each, as CSV. */
-#include "cmd/client/client.h"
-#include "cmd/options.h"
+#include "cli/client/client.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/screen.h"
 #include "cmd/rounds/round_view.h"
-#include "cmd/terminal/output.h"
-#include "cmd/terminal/screen.h"
 
 enum { OPTION_TOPIC, OPTION_SINCE, OPTION_UNTIL };
 

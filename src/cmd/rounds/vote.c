@@ -2,12 +2,12 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/client/evidence.h"
-#include "cmd/confined/broker.h"
-#include "cmd/import/engine.h"
-#include "cmd/import/guide_options.h"
-#include "cmd/import/layout_options.h"
-#include "import/jury/own_model.h"
+#include "cli/client/evidence.h"
+#include "jury/own_model.h"
+#include "labels_cli/layout_options.h"
+#include "tables_cli/confined/broker.h"
+#include "tables_cli/engine.h"
+#include "tables_cli/guide_options.h"
 #include "text/fields.h"
 
 enum {

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
 #include "cmd/operate/health.h"
 #include "cmd/setup/host_setup.h"
 #include "crypto/sha256.h"

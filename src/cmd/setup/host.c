@@ -7,9 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cmd/client/client.h"
-#include "cmd/report/courier.h"
-#include "cmd/report/redirect.h"
+#include "cli/client/client.h"
 #include "cmd/setup/host_setup.h"
 #include "cmd/setup/spared.h"
 #include "cmd/setup/test_ban.h"
@@ -17,6 +15,8 @@
 #include "follow/stored.h"
 #include "home/group_file.h"
 #include "home/keys.h"
+#include "lists_cli/report/courier.h"
+#include "lists_cli/report/redirect.h"
 #include "node/authority.h"
 
 #define HOST_UNIT TEST_BAN_UNIT

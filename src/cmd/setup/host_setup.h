@@ -3,10 +3,10 @@
 #ifndef CMD_HOST_SETUP_H
 #define CMD_HOST_SETUP_H
 
-#include "cmd/client/succession.h"
-#include "cmd/setup/host_settings.h"
+#include "cli/client/succession.h"
 #include "cmd/setup/own_addresses.h"
 #include "cmd/setup/reporting.h"
+#include "lists_cli/follow/host_settings.h"
 
 /* packaging/debian/credimus.postrm removes the same. */
 #define HOST_FOLDER    "/etc/credimus/host"

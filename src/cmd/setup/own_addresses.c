@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/terminal/screen.h"
+#include "cli/terminal/screen.h"
 #include "fail2ban/fail2ban_socket.h"
 #include "fail2ban/jails.h"
 #include "subject/subject.h"

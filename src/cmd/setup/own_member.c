@@ -10,10 +10,10 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
+#include "cli/options.h"
 #include "cmd/commands.h"
 #include "cmd/group/joining.h"
-#include "cmd/options.h"
 #include "cmd/setup/host.h"
 #include "cmd/setup/public_lists.h"
 #include "cmd/try/testnet.h"

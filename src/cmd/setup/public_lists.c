@@ -7,10 +7,10 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/import/list_set_file.h"
+#include "cli/terminal/screen.h"
 #include "cmd/setup/well_known.h"
-#include "cmd/terminal/screen.h"
 #include "home/keys.h"
+#include "lists_cli/feed/list_set_file.h"
 #include "publish/overlap.h"
 
 /* packaging/debian/credimus.postrm removes what is written here. */

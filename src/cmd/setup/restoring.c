@@ -12,11 +12,11 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/operate/notifier.h"
-#include "cmd/options.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/revival.h"
-#include "cmd/terminal/screen.h"
 #include "home/directory.h"
 #include "home/interrupt.h"
 #include "home/keys.h"

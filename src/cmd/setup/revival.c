@@ -7,16 +7,16 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "cli/terminal/screen.h"
 #include "cmd/recover/copying.h"
 #include "cmd/setup/own_member.h"
 #include "cmd/setup/signs.h"
-#include "cmd/spot/group/lapse.h"
-#include "cmd/terminal/screen.h"
 #include "home/directory.h"
 #include "home/interrupt.h"
 #include "home/keys.h"
 #include "home/member_files.h"
 #include "home/owner.h"
+#include "labels_cli/spot/group/lapse.h"
 #include "recovery/backup_tokens.h"
 #include "recovery/continue.h"
 #include "recovery/directory_check.h"

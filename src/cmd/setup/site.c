@@ -14,12 +14,12 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "cli/client/client.h"
+#include "cli/options.h"
 #include "cmd/acting.h"
-#include "cmd/client/client.h"
 #include "cmd/commands.h"
 #include "cmd/group/fingerprint.h"
 #include "cmd/operate/notifier.h"
-#include "cmd/options.h"
 #include "cmd/setup/own_member.h"
 #include "crypto/secret.h"
 #include "home/directory.h"

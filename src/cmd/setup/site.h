@@ -5,8 +5,8 @@
 #ifndef CMD_SITE_H
 #define CMD_SITE_H
 
+#include "cli/command.h"
 #include "client/connection.h"
-#include "cmd/command.h"
 #include "cmd/setup/ticket.h"
 #include "text/text.h"
 

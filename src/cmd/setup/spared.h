@@ -2,8 +2,8 @@
 #ifndef CMD_SPARED_H
 #define CMD_SPARED_H
 
-#include "cmd/setup/host_settings.h"
 #include "cmd/setup/site.h"
+#include "lists_cli/follow/host_settings.h"
 
 /* Each adds what the settings lack. The first is for open sessions on sshd's ports, and the second for the ports of this machine's
  * members, if it has any. */

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "cli/options.h"
 #include "cmd/commands.h"
-#include "cmd/options.h"
 #include "cmd/setup/host.h"
 #include "cmd/setup/host_setup.h"
 #include "cmd/setup/own_member.h"

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/terminal/screen.h"
+#include "cli/terminal/screen.h"
 #include "home/keys.h"
 #include "home/owner.h"
 #include "import/secrets.h"

@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/options.h"
+#include "cli/options.h"
 #include "cmd/try/testnet.h"
 
 enum { OPTION_ALL, OPTION_WEB, OPTION_KEEP, OPTION_BASE_PORT };

@@ -8,8 +8,8 @@
 
 #include <jansson.h>
 
-#include "cmd/client/client.h"
-#include "cmd/command.h"
+#include "cli/client/client.h"
+#include "cli/command.h"
 #include "cmd/try/processes.h"
 #include "home/config.h"
 #include "text/text.h"

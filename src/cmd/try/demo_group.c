@@ -10,7 +10,7 @@
 #include <time.h>
 
 #include "base/check.h"
-#include "cmd/terminal/output.h"
+#include "cli/terminal/output.h"
 #include "cmd/try/demo.h"
 #include "cmd/try/testnet.h"
 #include "codec/base64.h"

@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "cmd/terminal/screen.h"
+#include "cli/terminal/screen.h"
 #include "cmd/try/demo.h"
 
 /* The longest output of the story's commands has about 1,200 bytes. */

@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/options.h"
 #include "cmd/commands.h"
-#include "cmd/options.h"
 #include "cmd/try/lab_program.h"
 
 static int lab_main_dispatch(int count, char **arguments) {

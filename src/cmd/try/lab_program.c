@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "cmd/sibling.h"
+#include "cli/sibling.h"
 
 #define LAB_PROGRAM "credimus-lab"
 

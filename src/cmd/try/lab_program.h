@@ -3,7 +3,7 @@
 #ifndef CMD_LAB_PROGRAM_H
 #define CMD_LAB_PROGRAM_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 
 /* Becomes the credimus-lab beside this program, with the same command line. Returns only if that fails. */
 int lab_program_run(const struct invocation *invocation);

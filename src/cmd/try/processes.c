@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
+#include "cli/client/client.h"
 #include "home/owner.h"
 
 enum { STOP_ROUNDS = 100, ROUND_MS = 200, READY_SECONDS = 2 };

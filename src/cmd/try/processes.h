@@ -13,7 +13,7 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
-#include "cmd/command.h"
+#include "cli/command.h"
 
 /* The caller assigns places from 0 to PROCESSES_MAX - 1. */
 enum { PROCESSES_MAX = 2 * MEMBERS_MAX };

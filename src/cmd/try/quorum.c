@@ -3,8 +3,8 @@
 #include <stdio.h>
 
 #include "base/limits.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
+#include "cli/command.h"
+#include "cli/options.h"
 #include "quorum/quorum.h"
 
 enum { OPTION_THRESHOLD };

@@ -51,7 +51,7 @@ static const struct option_spec options[] = {
     {"trace", NULL, "print each final height, fault and refusal", 0},
     {"script", "FILE", "run a scenario instead (tests/scenario has some)", 0},
 #ifdef CREDIMUS_PLANTED_BUGS
-    {"plant", "NAME", "plant this bug (src/common/base/planted_bug.h)", 0},
+    {"plant", "NAME", "plant this bug (src/engine/common/base/planted_bug.h)", 0},
 #endif
     {0},
 };

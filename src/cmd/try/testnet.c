@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
+#include "cli/options.h"
 #include "cmd/cometbft/settings.h"
-#include "cmd/options.h"
 #include "codec/note.h"
 #include "home/keys.h"
 

@@ -2,7 +2,7 @@
 #ifndef CMD_TESTNET_H
 #define CMD_TESTNET_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "home/config.h"
 
 enum { TESTNET_MEMBERS_DEFAULT = 4, TESTNET_PORT_DEFAULT = 7100, TESTNET_API_PORT_OFFSET = 1000 };

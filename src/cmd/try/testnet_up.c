@@ -8,11 +8,11 @@
 #include <sys/wait.h>
 
 #include "base/check.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/screen.h"
 #include "cmd/cometbft/home.h"
 #include "cmd/cometbft/program.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
-#include "cmd/terminal/screen.h"
 #include "cmd/try/processes.h"
 #include "cmd/try/testnet.h"
 

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/client/markings.h"
-#include "cmd/command.h"
-#include "cmd/options.h"
+#include "cli/client/client.h"
+#include "cli/client/markings.h"
+#include "cli/command.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
 #include "cmd/rounds/round_view.h"
-#include "cmd/terminal/output.h"
 #include "cmd/verify/logged_fetch.h"
 #include "cmd/verify/shown.h"
 #include "cmd/verify/table_view.h"

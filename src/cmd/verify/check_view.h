@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "verifier/verify.h"
 
 /* `check` is the result's record. If it has ballots, the table must have been computed again. */

@@ -7,11 +7,11 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/client/client.h"
-#include "cmd/client/markings.h"
-#include "cmd/options.h"
-#include "cmd/terminal/output.h"
-#include "cmd/terminal/screen.h"
+#include "cli/client/client.h"
+#include "cli/client/markings.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/screen.h"
 #include "verifier/verify.h"
 
 struct logged_fetching {

@@ -2,7 +2,7 @@
 #ifndef CMD_LOGGED_FETCH_H
 #define CMD_LOGGED_FETCH_H
 
-#include "cmd/command.h"
+#include "cli/command.h"
 
 struct logged_wanted {
     const char *question;    /* its id */

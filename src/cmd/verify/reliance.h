@@ -2,7 +2,7 @@
 #ifndef CMD_RELIANCE_H
 #define CMD_RELIANCE_H
 
-#include "cmd/verify/trusting.h"
+#include "cli/client/trusting.h"
 #include "verifier/judge.h"
 
 /* Large: hold it on the heap. Begin with zeros, load `trusting`, and end with trust_free. */

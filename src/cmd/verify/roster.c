@@ -5,11 +5,11 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/client/succession.h"
-#include "cmd/options.h"
-#include "cmd/terminal/output.h"
-#include "cmd/terminal/screen.h"
-#include "cmd/verify/pinned.h"
+#include "cli/client/pinned.h"
+#include "cli/client/succession.h"
+#include "cli/options.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/screen.h"
 #include "crypto/sha256.h"
 #include "home/group_file.h"
 #include "home/trust.h"

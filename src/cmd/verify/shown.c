@@ -6,11 +6,11 @@
 
 #include "base/check.h"
 #include "belief/questions/promise_words.h"
+#include "cli/command.h"
+#include "cli/terminal/screen.h"
 #include "cmd/ask/promise_view.h"
 #include "cmd/ask/terms_view.h"
-#include "cmd/command.h"
 #include "cmd/rounds/case_view.h"
-#include "cmd/terminal/screen.h"
 #include "cmd/verify/doubts.h"
 #include "cmd/verify/signers.h"
 #include "cmd/verify/track_shown.h"

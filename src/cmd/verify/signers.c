@@ -1,5 +1,5 @@
 #include "cmd/verify/signers.h"
-#include "cmd/terminal/screen.h"
+#include "cli/terminal/screen.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "verifier/verify.h"
 
 /* "3 cases, 2 decided, after position 0 and up to position 3-1f28c201", without a newline; and the same as a new object. */

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "verifier/verify.h"
 
 /* The promise and the counts, as indented lines. The question must be sealed. */

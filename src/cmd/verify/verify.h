@@ -3,7 +3,7 @@
 #define CMD_VERIFY_H
 
 #include "base/bytes.h"
-#include "cmd/command.h"
+#include "cli/command.h"
 #include "verifier/judge.h"
 
 /* An extra exit status: the certificate is valid but fails the requirements. The numbers match credimus_judge

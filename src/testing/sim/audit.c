@@ -126,7 +126,7 @@ static bool read_own_vote(const struct sim_member *body, struct slice bytes, str
     return is_vote && ret_vote->member == body->number;
 }
 
-/* The ordering contract (src/core/replica/README.md, "Ordering contract"), written down a second time. */
+/* The ordering contract (src/engine/core/replica/README.md, "Ordering contract"), written down a second time. */
 static bool audit_may_leave(const struct sim_member *body, const struct vote *vote) {
     const uint64_t *durable = body->durable_votes;
     uint64_t place = audit_place_of(vote);

@@ -1,6 +1,7 @@
-foreach name : ['ask', 'card', 'causes', 'client', 'describe', 'forwarded', 'options', 'output', 'quorum', 'redact', 'screen', 'settings', 'tabs', 'undecided']
+foreach name : ['ask', 'card', 'causes', 'describe', 'forwarded', 'options', 'quorum', 'redact', 'undecided']
   test('cmd ' + name,
-    executable('test_cmd_' + name, 'test_' + name + '.c', dependencies: [cmd_dep, cmocka]),
+    executable('test_cmd_' + name, 'test_' + name + '.c',
+      dependencies: [cmd_dep, cmocka]),
     suite: 'cmd')
 endforeach
 # A group of members in this process has what is saved.

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
+#include "cli/options.h"
 #include "cmd/commands.h"
-#include "cmd/options.h"
 
 /* The member's directory is missing, so a question that is well put is refused, and one that is not is a misuse. */
 static int ask_cli_ask(const char *more) {

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "cmd/confined/forwarded.h"
 #include "http/server/router.h"
+#include "tables_cli/confined/forwarded.h"
 
 /* With "x" for each key. */
 static void forwarded_test_spell(const char *pattern, char *ret_path) {

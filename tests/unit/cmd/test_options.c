@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
+#include "cli/options.h"
 #include "cmd/commands.h"
-#include "cmd/options.h"
 
 enum { OPTION_COUNT, OPTION_OUTPUT, OPTION_FORCE };
 

@@ -9,9 +9,9 @@
 
 #include <cmocka.h>
 
-#include "cmd/command.h"
+#include "cli/command.h"
+#include "cli/options.h"
 #include "cmd/commands.h"
-#include "cmd/options.h"
 
 static char printed[1024];
 

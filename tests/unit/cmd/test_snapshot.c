@@ -13,10 +13,10 @@
 
 #include <cmocka.h>
 
-#include "../http/client.h"
-#include "../http/world.h"
+#include "../engine/http/client.h"
+#include "../engine/http/world.h"
+#include "cli/options.h"
 #include "cmd/commands.h"
-#include "cmd/options.h"
 #include "home/config.h"
 #include "home/directory.h"
 #include "home/keys.h"

@@ -1,4 +1,4 @@
-/* Holds src/common/wire and src/verify/verifier against the vectors of docs/clients/formats.md. Each object is read, must say what the vector
+/* Holds src/engine/common/wire and src/engine/verify/verifier against the vectors of docs/clients/formats.md. Each object is read, must say what the vector
  * says, and is written again to the same bytes, signatures included: Ed25519 is deterministic. */
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,3 +1,0 @@
-codec_lib = static_library('codec', 'base64.c', 'cbor.c', 'cose.c', 'json_scalar.c', 'note.c', 'rfc3339.c', 'utf8.c',
-  include_directories: wing_includes)
-codec_dep = declare_dependency(link_with: codec_lib, include_directories: wing_includes, dependencies: [base_dep])

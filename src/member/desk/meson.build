@@ -1,3 +1,0 @@
-desk_needs = [index_dep, libuv]
-desk_lib = static_library('desk', 'check_desk.c', 'check_notes.c', include_directories: wing_includes, dependencies: desk_needs)
-desk_dep = declare_dependency(link_with: desk_lib, include_directories: wing_includes, dependencies: desk_needs)

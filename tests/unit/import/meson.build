@@ -1,8 +1,0 @@
-foreach name : ['allowed', 'ballots', 'model', 'own_page', 'past', 'readings', 'short_path']
-  test('import ' + name,
-    executable('test_import_' + name, 'test_' + name + '.c',
-      c_args: ['-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),
-        '-DEXAMPLES="@0@"'.format(meson.project_source_root() / 'examples')],
-      dependencies: [import_dep, cmocka]),
-    suite: 'import')
-endforeach
