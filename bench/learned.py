@@ -11,11 +11,11 @@ import sys
 import warnings
 
 import numpy as np
+from arrays import race
 from scipy.optimize import minimize
 from scipy.special import log_softmax, softmax
 from sklearn.base import BaseEstimator
 
-from arrays import race
 from credimus import Doubt, SpotCheck
 from credimus.sklearn import ConsensusClassifier
 

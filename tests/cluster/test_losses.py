@@ -1,5 +1,5 @@
-"""Walks the cases of loss of src/engine/member/ledger/loss.c on real files. A start, `status`, `log --check`, both kinds of
-backup and `restore` judge each alike, and a backup that is not whole displaces nothing.
+"""Walks the cases of loss of src/engine/member/ledger/loss.c on real files. A start, `status`, `log --check`,
+both kinds of backup and `restore` judge each alike, and a backup that is not whole displaces nothing.
 Backups also work on disks like exFAT and NFS.
 
 usage: test_losses.py LIBRARY, which is built from bad_disk.c

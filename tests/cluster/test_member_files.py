@@ -1,4 +1,5 @@
-"""The table of a member's files (src/engine/common/home/member_files.c) against a member from `setup` and against the manual.
+"""The table of a member's files (src/engine/common/home/member_files.c) against a member from `setup` and against
+the manual.
 
 usage: test_member_files.py names|damage|recipes
 """
@@ -26,7 +27,8 @@ import pages
 
 SOURCE = Path(__file__).parents[2]
 PAGE = SOURCE / "docs/operate/backup.md"
-ROWS = dict(re.findall(r'^    \{"([^"]+)", ([^,]+),', (SOURCE / "src/engine/common/home/member_files.c").read_text(), re.M))
+TABLE = (SOURCE / "src/engine/common/home/member_files.c").read_text()
+ROWS = dict(re.findall(r'^    \{"([^"]+)", ([^,]+),', TABLE, re.M))
 WORKERS = 6
 
 # Every other file must be back, or be named by `status`, while the member runs. For these, it may take a start.
@@ -93,7 +95,7 @@ def busy_member(work: Path) -> tuple[Machine, Machine]:
 def names(work: Path) -> None:
     alpha, _ = busy_member(work)
     found = {path.name for path in alpha.directory.iterdir()}
-    for wing in ("engine/member", "engine/common/home"):
+    for wing in ("engine/member", "lists/member", "engine/common/home"):
         for path in (SOURCE / "src" / wing).rglob("*.[ch]"):
             found |= set(re.findall(r'^#define (?!ARCHIVE_)\w+_FILE +"(.+)"', path.read_text(), re.M))
     assert not (strangers := {name for name in found if row_of(name) is None}), f"no row has {strangers}"

@@ -21,7 +21,7 @@ FOLDER = BUILD / "tests" / "python" / "venv"
 
 def last_change() -> float:
     """The built library stands for all of its sources."""
-    files = [SOURCE / "pyproject.toml", *SOURCE.glob("python/**/*"), *BUILD.glob("src/engine/verify/library/libcredimus.so")]
+    files = [SOURCE / "pyproject.toml", *SOURCE.glob("python/**/*"), *BUILD.glob("src/**/libcredimus.so")]
     return max(file.stat().st_mtime for file in files if file.exists())
 
 
