@@ -221,7 +221,7 @@ docs: ## build the manual as a site with search, which works offline (build-docs
 bench: all ## run the benchmarks of docs/trust/PERFORMANCE.md
 	@scripts/bench
 
-lint: ## run all static checks: both compilers' warnings, formatting, clang-tidy, floors, text, docs, scripts
+lint: ## run all static checks: both compilers' warnings, formatting, clang-tidy, layers, text, docs, scripts
 	$(ENSURE) lint
 	@scripts/lint-text
 	@scripts/lint-c
