@@ -238,12 +238,23 @@ static uint32_t plain_leader(const struct track_oracle *oracle, const struct mac
     return leader;
 }
 
+static uint32_t plain_correctors(const struct track_oracle *oracle, const struct machine *machine,
+                                 const struct plain_question *one) {
+    uint32_t count = 0;
+    for (uint32_t m = 0; m < machine_roster(machine)->members; m++)
+        count += one->corrections[m] > 0 && plain_is_among(machine, &oracle->terms.track.checkers, m);
+    return count;
+}
+
+/* A first vote that abstains undoes nothing. */
 static void plain_check_backing(struct track_oracle *oracle, const struct machine *machine,
                                 const struct plain_question *one, uint32_t answer) {
     const struct roster *roster = machine_roster(machine);
     uint32_t voters = 0, strangers = 0;
     for (uint32_t m = 0; m < roster->members; m++) {
-        const bool backs = answer == TRACK_UNKNOWN ? one->votes[m] != TRACK_NONE : one->votes[m] == answer;
+        const bool has_spoken =
+            one->corrections[m] > 0 || (one->votes[m] != TRACK_NONE && one->votes[m] != TRACK_UNKNOWN);
+        const bool backs = answer == TRACK_UNKNOWN ? has_spoken : one->votes[m] == answer;
         if (!backs || !plain_is_among(machine, &oracle->terms.track.checkers, m)) continue;
         voters++;
         strangers += !plain_trusts(oracle, slice_of_text(roster->names[m]));
@@ -275,7 +286,7 @@ static void plain_vote(struct track_oracle *oracle, const struct machine *machin
     uint32_t answer = plain_leader(oracle, machine, one, &most);
     if (answer == TRACK_NONE || most < needed) {
         const bool is_deserted = own == one->answer && plain_votes_for(oracle, machine, one, own) == 0 &&
-                                 checkers - plain_votes_for(oracle, machine, one, TRACK_NONE) >= needed;
+                                 plain_correctors(oracle, machine, one) >= needed;
         const bool falls = needed == 1 || most >= needed || is_deserted;
         const bool is_lost =
             one->answer == TRACK_NONE ? most + plain_votes_for(oracle, machine, one, TRACK_NONE) < needed : falls;

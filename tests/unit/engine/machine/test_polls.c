@@ -119,6 +119,7 @@ static void those_who_follow_a_lone_checker_cannot_answer_alone(void **state) {
     terms->checkers = rig_names(&rig, 1 << 1 | 1 << 2 | 1 << 3);
     terms->answers_needed = 0;
     rig_agree(&rig, rig.proposal);
+    assert_int_equal(rig_vote(&rig, 2, answered, 1, TRUTH_UNKNOWN, false), STATUS_OK);
     assert_int_equal(rig_vote(&rig, 3, answered, 1, TRUTH_UNKNOWN, true), STATUS_OK);
     assert_int_equal(polls_answer(&rig, answered), 0);
     rig_end(&rig);

@@ -13,7 +13,7 @@ bool vote_valid(uint8_t vote, uint32_t hypotheses_count) {
 
 struct poll_count {
     uint32_t leader, most, second;
-    uint32_t silent; /* checkers who have not voted */
+    uint32_t silent, corrected; /* checkers who have not voted, and who have corrected their vote */
 };
 
 static struct poll_count poll_count(const struct poll *poll) {
@@ -23,6 +23,7 @@ static struct poll_count poll_count(const struct poll *poll) {
          m = member_set_next(&poll->checkers, m + 1)) {
         const uint32_t value = vote_value(poll->votes[m]);
         count.silent += value == TRACK_NONE;
+        count.corrected += vote_corrections(poll->votes[m]) > 0;
         if (value == TRACK_NONE || value == TRACK_UNKNOWN) continue;
         if (++votes[value] > count.most) {
             if (value != count.leader) count.second = count.most;
@@ -53,7 +54,7 @@ static bool poll_has_vote_for(const struct poll *poll, uint32_t value) {
 
 /* Without a winner, a question waits only while a value can still get enough votes. An answer stands until values with enough votes tie,
  * or its last vote is taken back. If it fell sooner, a liar could join each first honest vote and leave again, and so forfeit every stake.
- * An answer may rest on the votes of earlier checkers, so its last vote takes it along only once enough present ones have voted. */
+ * An answer may rest on the votes of earlier checkers, so its last vote takes it along only once enough present ones have corrected theirs. */
 uint32_t poll_cast(struct poll *poll, uint32_t checker, uint32_t value, uint32_t answer) {
     const uint8_t before = poll->votes[checker];
     CHECK(member_set_has(&poll->checkers, checker) && vote_corrections(before) < TRUTH_CORRECTIONS_MAX);
@@ -61,7 +62,7 @@ uint32_t poll_cast(struct poll *poll, uint32_t checker, uint32_t value, uint32_t
     const struct poll_count count = poll_count(poll);
     if (poll_is_won(poll, count)) return count.leader;
     if (answer == TRACK_NONE) return count.most + count.silent < poll->needed ? TRACK_UNKNOWN : TRACK_NONE;
-    const bool is_deserted = vote_value(before) == answer && !poll_has_vote_for(poll, answer) &&
-                             member_set_count(&poll->checkers) - count.silent >= poll->needed;
+    const bool is_deserted =
+        vote_value(before) == answer && !poll_has_vote_for(poll, answer) && count.corrected >= poll->needed;
     return count.most >= poll->needed || poll->needed == 1 || is_deserted ? TRACK_UNKNOWN : answer;
 }
