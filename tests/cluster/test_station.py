@@ -243,6 +243,14 @@ def answers() -> None:
             cluster.run("tell", member.directory, later, *PUMPS, "--loglik", "sound=0,worn=0")
         assert "1 answer accepted" in finish([waiting])[0] and given()[later] == "worn"
 
+        for member in cluster.members[:3]:
+            cluster.run("topic", "propose", member.directory, "pumps", "--checkers", "all")
+        cluster.settle()
+        later = write(folder, "log.csv", ["time,asset", f"{minute(7)},p2"]), *PUMPS, "--otherwise", "sound"
+        for since, votes_on_fault in ((), False), (("--since", minute(0)), True):
+            said = command(folder, "answer", "m1", "--from", *later, "--until", minute(9), "--dry-run", *since)
+            assert f"p2/{minute(8)},sound" in said and (f"p2/{minute(2)}," in said) == votes_on_fault, said
+
 
 # Live.
 

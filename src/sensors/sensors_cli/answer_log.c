@@ -66,8 +66,18 @@ static void answer_log_add(const struct answer_log *log, struct answering *answe
     answering_add(answering, 0, subject, name != NULL ? slice_of_text(name) : slice_of(NULL, 0));
 }
 
+/* Against others' answer, a file speaks only of its own time. Otherwise this month's log would call last month's faults the usual state. */
+static bool answer_log_knows(const struct answer_log *log, uint64_t start_us, struct truths_piece piece) {
+    const struct timeline *truths = &log->options.log.dataset->truths;
+    return piece.truth != CREDIMUS_NO_ANSWER &&
+           (log->options.since_us > 0 || (truths->count > 0 && start_us >= truths->pieces[0].start_us));
+}
+
+static struct slice answer_log_subject(const json_t *due) { return slice_of_text(reply_text(due, "subject", "")); }
+
 /* False if it is no period that the file reaches. A piece that the file itself has comes with its `known_us`. */
-static bool answer_log_find(struct answer_log *log, struct slice subject, struct truths_piece *ret_piece) {
+static bool answer_log_find(struct answer_log *log, const json_t *due, struct truths_piece *ret_piece) {
+    const struct slice subject = answer_log_subject(due);
     const struct datalog *own = &log->options.log;
     const struct timeline *truths = &own->dataset->truths;
     struct slice asset;
@@ -77,12 +87,13 @@ static bool answer_log_find(struct answer_log *log, struct slice subject, struct
         return false;
     const struct dictionary_entry *known = dictionary_find(&own->assets.places, asset);
     const uint32_t number = known != NULL ? known->value - 1 : own->assets.count;
+    *ret_piece = truths_look_up(truths, start_us, number);
+    if (json_is_true(json_object_get(due, "answered")) && !answer_log_knows(log, start_us, *ret_piece)) return false;
     if (known == NULL)
         (void)snprintf(log->stranger, sizeof log->stranger, "%.*s", (int)asset.bytes, (const char *)asset.data);
     log->is_due[number] = true;
     log->first_us = log->first_us > 0 ? num_min_u64(log->first_us, start_us) : start_us;
     log->last_us = num_max_u64(log->last_us, start_us);
-    *ret_piece = truths_look_up(truths, start_us, number);
     log->last_seen +=
         ret_piece->known_us > 0 && start_us + period_length_us(truths_period(truths)) == truths_end_us(truths);
     if (ret_piece->truth == CREDIMUS_NO_ANSWER && log->gaps++ == 0)
@@ -90,9 +101,9 @@ static bool answer_log_find(struct answer_log *log, struct slice subject, struct
     return true;
 }
 
-void answer_log_add_due(struct answer_log *log, struct answering *answering, struct slice subject) {
+void answer_log_add_due(struct answer_log *log, struct answering *answering, const json_t *due) {
     struct truths_piece piece;
-    if (answer_log_find(log, subject, &piece)) answer_log_add(log, answering, subject, piece.truth);
+    if (answer_log_find(log, due, &piece)) answer_log_add(log, answering, answer_log_subject(due), piece.truth);
 }
 
 struct answer_log_visit {
@@ -102,10 +113,9 @@ struct answer_log_visit {
 
 static void answer_log_add_unnamed(void *context, json_t *due) {
     const struct answer_log_visit *visit = context;
-    const struct slice subject = slice_of_text(reply_text(due, "subject", ""));
     struct truths_piece piece;
-    if (answer_log_find(visit->log, subject, &piece) && piece.known_us == 0 && piece.truth != CREDIMUS_NO_ANSWER)
-        answer_log_add(visit->log, visit->answering, subject, piece.truth);
+    if (answer_log_find(visit->log, due, &piece) && piece.known_us == 0 && piece.truth != CREDIMUS_NO_ANSWER)
+        answer_log_add(visit->log, visit->answering, answer_log_subject(due), piece.truth);
 }
 
 enum status answer_log_add_all(struct answer_log *log, struct answering *answering) {

@@ -26,7 +26,7 @@ void answer_log_free(struct answer_log *log);
 /* Adds an answer for each period that the file names, and for each due question that --otherwise or --gaps answers. */
 enum status answer_log_add_all(struct answer_log *log, struct answering *answering) MUST_USE;
 /* Adds the answer to one due question, if the file reaches that far. For a gap it abstains, so that no station waits for that. */
-void answer_log_add_due(struct answer_log *log, struct answering *answering, struct slice subject);
+void answer_log_add_due(struct answer_log *log, struct answering *answering, const json_t *due);
 /* After either: refuses events of an asset that no due question has, which --otherwise would turn into the usual state. */
 enum status answer_log_check_assets(const struct answer_log *log) MUST_USE;
 /* Whether the group has sealed a question on the file's last period, or a later one. `ret_is_complete`: it has seen all of that period's. */

@@ -26,7 +26,7 @@ static void waiter_take_due(void *context, json_t *due) {
     const struct slice subject = slice_of_text(reply_text(due, "subject", ""));
     if (dictionary_find(&waiter->refused, subject) != NULL) return;
     const struct dictionary_entry *row = dictionary_find(&waiter->rows, subject);
-    if (waiter->log->is_by_time) answer_log_add_due(waiter->log, &waiter->turn, subject);
+    if (waiter->log->is_by_time) answer_log_add_due(waiter->log, &waiter->turn, due);
     for (uint32_t at = row != NULL ? row->value : 0; at > 0; at = waiter->earlier[at - 1])
         answering_copy(&waiter->turn, waiter->all, at - 1);
 }
@@ -44,8 +44,7 @@ static void waiter_note_refused(struct waiter *waiter) {
 static enum status waiter_take_turn(struct waiter *waiter, answer_check *check) {
     struct answering *all = waiter->all, *turn = &waiter->turn;
     answering_free(turn);
-    *turn = (struct answering){all->importer, all->topic, all->ack, .is_correction = all->is_correction,
-                               .is_sorted = true};
+    *turn = (struct answering){all->importer, all->topic, all->ack, .is_correction = all->is_correction};
     TRY(answering_each_due(all->importer, all->topic, waiter_take_due, waiter));
     if (turn->count == 0) return STATUS_OK;
     if (waiter->log->is_by_time) TRY(answer_log_check_assets(waiter->log));

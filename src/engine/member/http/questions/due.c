@@ -15,7 +15,7 @@
 struct due_question {
     struct question_id id;
     uint64_t number, until_us;
-    bool is_overdue;
+    bool is_overdue, is_answered;
     uint32_t abstentions;
     size_t subject_at, subject_bytes; /* in the page's subjects; none if the log lacks the question */
     uint64_t sealed_us;
@@ -67,6 +67,7 @@ static void due_gather(const struct http *http, const struct record_topic *topic
         if ((has_voted && !page->has_all) || (!one.is_drawn && topic->terms.track.check_one_in > 1)) continue;
         due_insert(page, (struct due_question){one.id, one.question.number, machine_waiting_until_us(machine, &one),
                                                .is_overdue = is_awaited && one.question.is_overdue,
+                                               .is_answered = !is_awaited,
                                                .abstentions = due_count_abstentions(one.votes)});
         if (page->count == page->most) before = page->questions[page->count - 1].number;
     }
@@ -105,7 +106,8 @@ static void due_put(struct text *text, const struct due_page *page, const struct
         is_named ? slice_of(page->subjects.data + question->subject_at, question->subject_bytes) : slice_of(NULL, 0));
     render_word(text, "sealed", is_named ? rfc3339_put(question->sealed_us, RFC3339_SECONDS, time) : NULL);
     render_word(text, "overdue_at", until_us > 0 ? rfc3339_put(until_us, RFC3339_SECONDS, time) : NULL);
-    text_format(text, ", \"overdue\": %s, \"abstentions\": %" PRIu32 "}", question->is_overdue ? "true" : "false",
+    text_format(text, ", \"overdue\": %s, \"answered\": %s, \"abstentions\": %" PRIu32 "}",
+                question->is_overdue ? "true" : "false", question->is_answered ? "true" : "false",
                 question->abstentions);
 }
 
