@@ -176,6 +176,12 @@ class KeptVotes(Files):
         (self.folder / "b").chmod(0o600)
         self.assertEqual(self.draw().stat().st_mode & 0o777, 0o600)
 
+    def test_no_name_can_be_planted_for_it(self) -> None:
+        (self.folder / "b").chmod(0o600)
+        self.draw().rename(self.folder / "spot-new.votes").chmod(0o660)
+        self.call("spot-check a b c --draw 61 -o second")
+        self.assertEqual(sorted(it.stat().st_mode & 0o777 for it in self.folder.glob("spot-*")), [0o600, 0o660])
+
     def test_only_a_written_sample_leaves_a_file(self) -> None:
         self.call("spot-check a b c --draw 60 --one-in 5 --answers truth -o table")
         self.call("spot-check a b c --draw 60 -o /dev/stdout")

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sodium.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -40,7 +41,12 @@ void spot_store_begin(const struct invocation *invocation, const struct spot_pat
     if (sample == NULL || output_is_stream(sample)) return;
     spot_store_place(sample, ".", ret_store->path);
     if (OWNER_CALL(ret_store->path, owner_access(ret_store->path, W_OK)) != 0) return;
-    spot_store_place(sample, "spot-new.votes", ret_store->path);
+    /* Until the key is known it has a name that nobody can foresee, or a pipe or a file planted there would get the votes. */
+    uint8_t chance[SPOT_STORE_KEY_BYTES];
+    char name[SPOT_STORE_NAME_BYTES];
+    randombytes_buf(chance, sizeof chance);
+    spot_store_name(chance, name);
+    spot_store_place(sample, name, ret_store->path);
     ret_store->sample = sample;
     ret_store->output = output_of(invocation, ret_store->path);
 }
