@@ -127,7 +127,12 @@ static enum status flip_certified(void *context, const struct checkpoint *checkp
     struct slice root = memory_disk_flipped(flip, slice_of(checkpoint->root.bytes, HASH_BYTES), "the certified root");
     memcpy(changed.root.bytes, root.data, HASH_BYTES);
     memory_disk_free_bytes(root);
-    return replica_restore_certified(flip->replica, &changed, signatures, count);
+    TRY(replica_restore_certified(flip->replica, &changed, signatures, count));
+    /* As with a proof below, the replica drops a certificate for which it no longer has the keys. */
+    struct replica_status status;
+    replica_status(flip->replica, &status);
+    const bool is_dropped = status.certified_height != checkpoint->height;
+    return is_dropped && !hash_equal(&changed.root, &checkpoint->root) ? STATUS_CORRUPT : STATUS_OK;
 }
 
 /* The replica has no former key to check a proof with, and drops it. A real ledger's patrol knows all keys
