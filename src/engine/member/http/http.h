@@ -213,7 +213,7 @@ struct http_config {
     struct index *index;                /* borrowed until http_close returns */
     const char *audit_directory;        /* the member's; NULL: no audit log, and services keep nothing */
     const char *commands; /* a path to credimus, for services; borrowed as they are. NULL: there is none */
-    /* Ended by NULL (http/service.h), and borrowed until http_close returns. NULL: there are none. */
+    /* Ended by NULL (http/service.h), and borrowed until the server has closed. NULL: there are none. */
     const struct service *const *services;
     enum http_readers readers;
     struct token_topics public_lists; /* anybody may read these as ROLE_LIST does, while they are TLP:GREEN */

@@ -13,7 +13,9 @@ page_files = custom_target('page_files', input: page_sources, output: 'page_file
   command: [find_program('../../../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../../../scripts/embed'))
 
 http_needs = [index_dep, publish_dep, desk_dep, diagnosis_dep, libuv, microhttpd, gnutls]
-http_lib = static_library('http', page_files,
+# In one unit with the others, its table would be defined before it is declared.
+page_lib = static_library('page', page_files, include_directories: visible)
+http_lib = static_library('http',
   'cache.c', 'carry.c', 'certificates.c', 'clock.c', 'contents.c', 'health_list.c', 'metrics.c', 'page.c', 'passes.c',
   'proofs.c', 'proposals.c', 'questions.c', 'read_ahead.c', 'reads.c', 'receipts.c', 'routes.c', 'snapshots.c', 'status.c', 'stream.c',
   'submitting.c', 'topics.c', 'verdicts.c', 'write_admission.c', 'write_answers.c', 'writes.c',
@@ -23,5 +25,5 @@ http_lib = static_library('http', page_files,
   'server/access.c', 'server/answer.c', 'server/api_tls.c', 'server/arguments.c', 'server/audit.c', 'server/caller.c', 'server/guard.c',
   'server/handshake.c', 'server/head.c', 'server/https.c', 'server/origin.c', 'server/portions.c', 'server/problems.c', 'server/ready.c',
   'server/resource.c', 'server/router.c', 'server/server.c', 'server/services.c', 'server/shares.c', 'server/situation.c', 'server/waiting.c',
-  include_directories: visible, dependencies: http_needs, c_args: version_argument, override_options: seldom_run)
+  include_directories: visible, dependencies: http_needs, link_with: page_lib, c_args: version_argument, override_options: seldom_run)
 http_dep = declare_dependency(link_with: http_lib, include_directories: visible, dependencies: http_needs)
