@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <sqlite3.h>
 #include <stdio.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "home/interrupt.h"
@@ -15,6 +16,8 @@
 
 /* A feed may write imports.db for some seconds on end. The log's header has the salts that change when it begins anew. */
 enum { LIVE_COPY_TRIES = 40, LIVE_COPY_PAUSE_US = 250000, LIVE_COPY_HEADER_BYTES = 32 };
+/* An empty file of this age is no longer taken for one that is being made. */
+enum { LIVE_COPY_MAKING_S = 3 };
 
 struct live_copy_look {
     struct stat file;
@@ -96,9 +99,17 @@ static enum status live_copy_once(const char *source, const char *target) {
     return is_consistent ? live_copy_fold(target) : STATUS_BUSY;
 }
 
+/* SQLite makes a file before it writes the first page, and a restore would call an empty copy damaged. */
+static bool live_copy_is_being_made(const char *source, const char *target) {
+    struct stat copy, file;
+    return stat(target, &copy) == 0 && copy.st_size == 0 && OWNER_CALL(source, stat(source, &file)) == 0 &&
+           (file.st_size > 0 || time(NULL) - file.st_mtime < LIVE_COPY_MAKING_S);
+}
+
 enum status live_copy(const char *source, const char *target) {
     enum status status = live_copy_once(source, target);
-    for (unsigned i = 1; status == STATUS_BUSY && i < LIVE_COPY_TRIES && !interrupt_seen(); i++) {
+    for (unsigned i = 1; i < LIVE_COPY_TRIES && !interrupt_seen(); i++) {
+        if (status != STATUS_BUSY && (status != STATUS_OK || !live_copy_is_being_made(source, target))) break;
         (void)usleep(LIVE_COPY_PAUSE_US);
         status = live_copy_once(source, target);
     }
