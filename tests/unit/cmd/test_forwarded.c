@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "hosts/service.h"
 #include "http/server/router.h"
 #include "tables_cli/confined/forwarded.h"
 
@@ -19,22 +20,25 @@ static void forwarded_test_spell(const char *pattern, char *ret_path) {
     *ret_path = '\0';
 }
 
-static void test_forwards_only_routes_that_a_writer_may_use(void **state) {
-    size_t found = 0, listed = 0;
-    (void)state;
-    for (const struct forwarded_route *own = forwarded_routes; own->path != NULL; own++, listed++) {
-        for (const struct route *route = routes; route->method != NULL; route++) {
-            char path[256];
-            forwarded_test_spell(route->path, path);
-            if (strcmp(route->method, own->type[0] != '\0' ? "POST" : "GET") != 0 ||
-                forwarded_find(path, own->type) != own)
-                continue;
-            assert_int_not_equal(route->role, ROLE_ADMIN);
-            assert_int_equal(own->writes, route->role == ROLE_WRITE || route->role == ROLE_STATION);
-            found++;
-        }
+static size_t forwarded_test_check(const struct forwarded_route *own, const struct route *table) {
+    size_t found = 0;
+    for (const struct route *route = table; route->method != NULL; route++) {
+        char path[256];
+        forwarded_test_spell(route->path, path);
+        if (strcmp(route->method, own->type[0] != '\0' ? "POST" : "GET") != 0 ||
+            forwarded_find(path, own->type) != own)
+            continue;
+        assert_int_not_equal(route->role, ROLE_ADMIN);
+        assert_int_equal(own->writes, route->role == ROLE_WRITE || route->role == ROLE_STATION);
+        found++;
     }
-    assert_int_equal(found, listed);
+    return found;
+}
+
+static void test_forwards_only_routes_that_a_writer_may_use(void **state) {
+    (void)state;
+    for (const struct forwarded_route *own = forwarded_routes; own->path != NULL; own++)
+        assert_int_equal(forwarded_test_check(own, routes) + forwarded_test_check(own, hosts_service.routes), 1);
 }
 
 static void test_refuses_other_spellings_of_a_route(void **state) {

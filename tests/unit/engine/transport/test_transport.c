@@ -338,10 +338,10 @@ static void release_before_the_oldest_peer_then_refused_and_named(void **state) 
     (void)state;
     node_open(&nodes[1], 0);
     node_introduce(&nodes[1], 2);
-    expect_handshake_refused(rogue_with_rules("rules 11"), STATUS_OLDER_RELEASE);
+    expect_handshake_refused(rogue_with_rules("rules 12"), STATUS_OLDER_RELEASE);
     assert_int_equal(trouble_of(&nodes[1], 0), TROUBLE_OLDER);
     assert_int_equal(nodes[1].ups[0], 0);
-    struct rogue *upgraded = rogue_with_rules("rules 12");
+    struct rogue *upgraded = rogue_with_rules("rules 13");
     rogue_dial(upgraded, &nodes[1]);
     wait_for_link(&nodes[1], 0, true);
     assert_int_equal(trouble_of(&nodes[1], 0), TROUBLE_NONE);
