@@ -67,7 +67,7 @@ foreach file : ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', '
   'src/engine/core/replica/README.md', 'src/engine/core/machine/README.md', 'src/engine/core/README.md', 'src/README.md',
   'src/engine/common/belief/README.md', 'src/engine/common/wire/README.md', 'src/engine/member/README.md', 'src/engine/member/abci/README.md',
   'src/engine/core/standing/README.md', 'src/lists/collector/README.md',
-  'src/tables/tables_cli/README.md', 'src/engine/README.md', 'src/sensors/README.md', 'src/labels/README.md',
+  'src/tables/tables_cli/README.md', 'src/engine/README.md', 'src/engine/common/README.md', 'src/sensors/README.md', 'src/labels/README.md',
   'src/lists/README.md', 'src/tables/README.md', 'src/cmd/README.md', 'src/testing/README.md',
   'src/lists/host/README.md',
   'src/engine/common/conformal/README.md', 'src/engine/verify/README.md',
