@@ -220,7 +220,8 @@ def answers() -> None:
         ) == 8
 
         measured = ["time;asset;truth", f"{minute(4)};p2;3,0", f"{minute(5)};p2;-200", f"{minute(6)};p2;3,1"]
-        assert "no truth for 4 due questions" in answer(measured, "--limits", 3, "--missing", -200)
+        said = answer(measured, "--limits", 3, "--missing", -200)
+        assert "no truth for 4 due questions" in said and 'up to 3 is "sound", and more is "worn"' in said, said
         answer(measured, "--limits", 3, "--missing", -200, "--gaps", "outage")
         assert [given()[f"p2/{minute(at)}"] for at in (4, 5, 6)] == ["sound", "outage", "worn"]
 

@@ -57,7 +57,7 @@ def check_proposals(cluster: Cluster) -> None:
         600,
         86400,
     ] and "warning" not in topic
-    assert "end this one and propose it anew" in refusal(member, path, {"hypotheses": ["sound", "worn"]})
+    assert "a topic with another name" in refusal(member, path, {"hypotheses": ["sound", "worn"]})
     for terms, is_new in ({"one_in": 10}, False), ({"new_record": True}, True), ({"checker": "m1"}, False):
         assert ("begin a new record" in (said := member.post(path, terms)).get("warning", "")) == is_new, (terms, said)
     member.post(path, {"withdraw": True})

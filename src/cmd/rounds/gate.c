@@ -94,6 +94,15 @@ static int gate_wait_for_round(struct gate_wait *wait, const json_t *belief) {
     return gate_wait_for(wait, what);
 }
 
+static const char *gate_first_awaited(const struct gate_wait *wait) {
+    if (!wait->is_of_questions)
+        return wait->is_series ? "Waiting for the first report." : "Waiting for the first vote.";
+    if (wait->period.length_s == 0) return "Waiting for the first report.";
+    return wait->subject[0] != '\0'
+               ? "Waiting for the first report on this asset; `credimus record --by-asset` lists those that have any."
+               : "Waiting for the first report without an asset. If the stations name assets, give one; `credimus record --by-asset` lists them.";
+}
+
 /* A member that is restarting, or has heard nothing of the subject yet, is worth waiting for. */
 static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_reply) {
     struct config_detail detail;
@@ -118,8 +127,7 @@ static int gate_get(struct gate_wait *wait, const char *path, struct reply *ret_
     else if (strcmp(check, "fetching") == 0)
         code = gate_wait_for(wait, "Waiting for the member to fetch the jury's last spot check from the others.");
     else if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_QUESTION)) == 0)
-        code = gate_wait_for(wait, wait->is_of_questions || wait->is_series ? "Waiting for the first report."
-                                                                            : "Waiting for the first vote.");
+        code = gate_wait_for(wait, gate_first_awaited(wait));
     else if (ret_reply->status == 429 || ret_reply->status >= 502)
         code = gate_wait_for(wait, "Waiting for the member, or for the signatures on the verdict.");
     else if (strcmp(reply_text(ret_reply->json, "error", ""), status_name(STATUS_UNKNOWN_TOPIC)) == 0)

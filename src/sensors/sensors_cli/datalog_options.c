@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "reader/field/advice.h"
 #include "text/scan.h"
 #include "wire/field.h"
 
@@ -160,11 +161,23 @@ const char *datalog_options_given(const struct invocation *invocation) {
     return NULL;
 }
 
+/* The order of the hypotheses decides which is the low one, and nothing in a file could show that it is reversed. */
+static void datalog_options_note_limits(const struct datalog *log) {
+    const struct credimus_dataset_terms *terms = &log->dataset->truths.terms;
+    struct blame said = {0};
+    if (terms->limits_count == 0) return;
+    for (uint32_t h = 0; h < terms->limits_count; h++)
+        advice_add(&said, "up to %g is \"%s\", ", terms->limits[h], log->hypotheses.texts[h]);
+    importer_note(log->importer, "by --limits, %sand more is \"%s\"", said.text,
+                  log->hypotheses.texts[terms->limits_count]);
+}
+
 enum status datalog_options_conclude(struct datalog_options *options) {
     struct importer *importer = options->log.importer;
     struct blame blame;
     const enum status status = datalog_guide_check(&options->guide, options->log.now_us > 0, &blame);
     if (status != STATUS_OK) return importer_fail(importer, status, "%s", blame.text);
+    datalog_options_note_limits(&options->log);
     left_outs_tell(&options->log.left_out, 1, importer->ports->note, importer->context);
     return STATUS_OK;
 }

@@ -739,9 +739,8 @@ enum status topic_explain(struct slice name, enum status status, struct refusal 
     case STATUS_TOO_MANY:
         return refusal_say(ret_refusal, status, "a group has at most %d topics: end one", TOPICS_MAX);
     case STATUS_WRONG_HYPOTHESES:
-        return refusal_say(
-            ret_refusal, status,
-            "a topic keeps its hypotheses, since its reports stay: propose a new topic, or end this one and propose it anew");
+        return refusal_say(ret_refusal, status,
+                           "a topic keeps its hypotheses, since its reports stay: propose a topic with another name");
     case STATUS_CONFLICT:
         return refusal_say(
             ret_refusal, status,
