@@ -60,6 +60,10 @@ void answering_copy(struct answering *answering, const struct answering *from, s
     answering_add(answering, from->rows[row].line, answering_subject_at(from, row), answering_truth_at(from, row));
 }
 
+struct slice answering_due_subject(const json_t *due) {
+    return slice_of_text(reply_text(due, "subject", ""));
+}
+
 enum status answering_each_due(struct importer *importer, const char *topic,
                                void (*visit)(void *context, json_t *due), void *context) {
     char path[ANSWERING_PATH_BYTES], cursor[64] = "";

@@ -40,6 +40,8 @@ struct slice answering_truth_at(const struct answering *answering, size_t row);
 void answering_copy(struct answering *answering, const struct answering *from, size_t row);
 void answering_free(struct answering *answering);
 
+/* Of a due question as the API has it. Empty if the member's log lacks it. */
+struct slice answering_due_subject(const json_t *due);
 /* Visits a topic's due questions as the API has them, in the order of sealing. */
 enum status answering_each_due(struct importer *importer, const char *topic,
                                void (*visit)(void *context, json_t *due), void *context) MUST_USE;

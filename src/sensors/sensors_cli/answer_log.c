@@ -16,8 +16,8 @@ static enum status answer_log_take(struct answer_log *log, struct input *input, 
     if (status == STATUS_NOT_FOUND && may_have_subjects) return STATUS_OK;
     TRY(status);
     log->is_by_time = true;
-    log->is_due = calloc(own->assets.count + 1, sizeof *log->is_due);
-    CHECK(log->is_due != NULL);
+    log->assets = calloc(own->assets.count + 1, sizeof *log->assets);
+    CHECK(log->assets != NULL);
     TRY(datalog_settle(own));
     TRY(datalog_options_conclude(&log->options));
     if (truths_end_us(&own->dataset->truths) > 0) return STATUS_OK;
@@ -53,7 +53,7 @@ int answer_log_read(struct engine_run *run, uint32_t first_guide, const json_t *
 
 void answer_log_free(struct answer_log *log) {
     datalog_free(&log->options.log);
-    free(log->is_due);
+    free(log->assets);
 }
 
 /* Answers. */
@@ -73,11 +73,9 @@ static bool answer_log_knows(const struct answer_log *log, uint64_t start_us, st
            (log->options.since_us > 0 || (truths->count > 0 && start_us >= truths->pieces[0].start_us));
 }
 
-static struct slice answer_log_subject(const json_t *due) { return slice_of_text(reply_text(due, "subject", "")); }
-
 /* False if it is no period that the file reaches. A piece that the file itself has comes with its `known_us`. */
 static bool answer_log_find(struct answer_log *log, const json_t *due, struct truths_piece *ret_piece) {
-    const struct slice subject = answer_log_subject(due);
+    const struct slice subject = answering_due_subject(due);
     const struct datalog *own = &log->options.log;
     const struct timeline *truths = &own->dataset->truths;
     struct slice asset;
@@ -91,10 +89,10 @@ static bool answer_log_find(struct answer_log *log, const json_t *due, struct tr
     if (json_is_true(json_object_get(due, "answered")) && !answer_log_knows(log, start_us, *ret_piece)) return false;
     if (known == NULL)
         (void)snprintf(log->stranger, sizeof log->stranger, "%.*s", (int)asset.bytes, (const char *)asset.data);
-    log->is_due[number] = true;
+    log->assets[number].is_due = true;
     log->first_us = log->first_us > 0 ? num_min_u64(log->first_us, start_us) : start_us;
     log->last_us = num_max_u64(log->last_us, start_us);
-    log->last_seen +=
+    log->assets[number].was_last_due |=
         ret_piece->known_us > 0 && start_us + period_length_us(truths_period(truths)) == truths_end_us(truths);
     if (ret_piece->truth == CREDIMUS_NO_ANSWER && log->gaps++ == 0)
         (void)snprintf(log->first_gap, sizeof log->first_gap, "%.*s", (int)subject.bytes, (const char *)subject.data);
@@ -103,7 +101,7 @@ static bool answer_log_find(struct answer_log *log, const json_t *due, struct tr
 
 void answer_log_add_due(struct answer_log *log, struct answering *answering, const json_t *due) {
     struct truths_piece piece;
-    if (answer_log_find(log, due, &piece)) answer_log_add(log, answering, answer_log_subject(due), piece.truth);
+    if (answer_log_find(log, due, &piece)) answer_log_add(log, answering, answering_due_subject(due), piece.truth);
 }
 
 struct answer_log_visit {
@@ -115,7 +113,7 @@ static void answer_log_add_unnamed(void *context, json_t *due) {
     const struct answer_log_visit *visit = context;
     struct truths_piece piece;
     if (answer_log_find(visit->log, due, &piece) && piece.known_us == 0 && piece.truth != CREDIMUS_NO_ANSWER)
-        answer_log_add(visit->log, visit->answering, answer_log_subject(due), piece.truth);
+        answer_log_add(visit->log, visit->answering, answering_due_subject(due), piece.truth);
 }
 
 enum status answer_log_add_all(struct answer_log *log, struct answering *answering) {
@@ -136,8 +134,8 @@ enum status answer_log_check_assets(const struct answer_log *log) {
     const struct datalog *own = &log->options.log;
     const struct timeline *truths = &own->dataset->truths;
     for (const struct truths_piece *it = truths->pieces;
-         it < truths->pieces + truths->count && log->is_due[own->assets.count]; it++)
-        if (!log->is_due[it->asset] && it->start_us >= log->first_us && it->start_us <= log->last_us)
+         it < truths->pieces + truths->count && log->assets[own->assets.count].is_due; it++)
+        if (!log->assets[it->asset].is_due && it->start_us >= log->first_us && it->start_us <= log->last_us)
             return datalog_judge_stranger(own, own->assets.texts[it->asset], log->stranger);
     return STATUS_OK;
 }
@@ -150,15 +148,16 @@ enum status answer_log_has_ended(const struct answer_log *log, const char *topic
     char path[128];
     struct reply reply;
     struct slice asset;
-    uint64_t start_us = 0, of_last = 0;
+    uint64_t start_us = 0;
     (void)snprintf(path, sizeof path, "/v1/topics/%s/cases?limit=1", topic);
     TRY(importer_get(own->importer, path, &reply));
     const char *newest = reply_text(json_array_get(json_object_get(reply.json, "cases"), 0), "subject", "");
     *ret_has_ended =
         period_subject_split(slice_of_text(newest), &asset, &start_us) == STATUS_OK && start_us >= last_us;
     reply_free(&reply);
-    while (of_last < truths->count && truths->pieces[truths->count - 1 - of_last].start_us == last_us) of_last++;
-    *ret_is_complete = *ret_has_ended && of_last > 0 && log->last_seen >= of_last && truths->terms.until_us == 0;
+    *ret_is_complete = *ret_has_ended && truths->terms.until_us == 0;
+    for (size_t at = truths->count; at-- > 0 && truths->pieces[at].start_us == last_us;)
+        *ret_is_complete &= log->assets[truths->pieces[at].asset].was_last_due;
     return STATUS_OK;
 }
 

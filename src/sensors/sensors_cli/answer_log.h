@@ -11,10 +11,12 @@ struct answer_log {
     bool is_by_time; /* otherwise the file names subjects, and is left to the caller */
     struct datalog_options options;
     /* Of the due questions that it has been asked about. */
-    uint64_t gaps, last_seen;
+    uint64_t gaps;
     char first_gap[SUBJECT_BYTES_MAX + 1];
     uint64_t first_us, last_us;
-    bool *is_due;                         /* by asset */
+    struct {
+        bool is_due, was_last_due; /* some period, and the file's last */
+    } * assets;
     char stranger[SUBJECT_BYTES_MAX + 1]; /* one that the file lacks */
 };
 

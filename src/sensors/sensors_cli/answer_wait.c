@@ -23,7 +23,7 @@ struct waiter {
 
 static void waiter_take_due(void *context, json_t *due) {
     struct waiter *waiter = context;
-    const struct slice subject = slice_of_text(reply_text(due, "subject", ""));
+    const struct slice subject = answering_due_subject(due);
     if (dictionary_find(&waiter->refused, subject) != NULL) return;
     const struct dictionary_entry *row = dictionary_find(&waiter->rows, subject);
     if (waiter->log->is_by_time) answer_log_add_due(waiter->log, &waiter->turn, due);
