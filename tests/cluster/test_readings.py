@@ -63,6 +63,10 @@ def spellings() -> dict[str, tuple[list[str], tuple[str, ...]]]:
             table(",serial,time,epoch", lambda at: f"{at},77,{minute(at)},{seconds + 60 * at}"),
             (),
         ),
+        "other columns, in other spellings": (
+            table("time;count;total;site", lambda at: f"{minute(at)};1.234;{at},5;north", ";"),
+            ("--sensors", ",".join(SENSORS)),
+        ),
         "R's row names": (table("date", lambda at: f'"{at + 1}","{minute(at)}"'), ()),
         "HOBO": (
             [*hobo, *table("", lambda at: f"{at + 1},{minute(at + 60, '%m/%d/%y %I:%M:%S %p')}")[1:]],
@@ -144,6 +148,8 @@ def what_is_ambiguous_is_refused_with_its_option(folder: Path) -> None:
     for lines, options, answers, words in [
         (table(time=lambda at: minute(at, "%d/%m/%Y %H:%M")), (), ANSWERS, "--dates dmy"),
         (pumps, (), ANSWERS, "--column asset="),
+        (pumps, ("--sensors", "heat"), ANSWERS, "--column asset="),
+        (pumps, ("--station", "a=heat"), ANSWERS, "--column asset="),
         (pumps, ("--column", "asset=pump"), ANSWERS, "if it has another name here"),
         ([*table(), f"{minute(5)},9,9,9,9"], (), ANSWERS, "--column asset="),
         (table("fitted,logged", lambda at: f"{minute(at - 9)},{minute(at)}"), (), ANSWERS, "both have times"),
@@ -195,6 +201,8 @@ def the_summary_counts_what_the_table_has(folder: Path) -> None:
     assert re.search(
         r"1: a [\d.]+, b [\d.]+\. ", backtest(folder, table(), "--station", "a=h*", "--station", "b=flow,door")
     )
+    said = backtest(folder, [*table(), f"{minute(0.5)},,,NaN,"], "--station", "a=heat", "--station", "b=hum")
+    assert "the sensors are heat, hum; not used: flow, door" in said and "NaN" not in said, said
 
 
 def an_asset_that_is_far_worse_is_named(folder: Path) -> None:

@@ -37,16 +37,30 @@ static int datalog_options_read_guide(const struct invocation *invocation, uint3
     return guide_options_read(&rest, first_guide, &guide->guide);
 }
 
-static int datalog_options_read_sensors(const struct invocation *invocation, struct datalog_guide *guide) {
-    const char *sensors = option_named(invocation, "sensors");
-    for (struct slice rest = slice_of_text(sensors != NULL ? sensors : ""); rest.bytes > 0;) {
-        const struct slice name = scan_until(&rest, ",");
+static int datalog_options_choose(const struct invocation *invocation, const char *option, struct slice names,
+                                  struct datalog_guide *guide) {
+    while (names.bytes > 0) {
+        const struct slice name = scan_until(&names, ",");
         if (name.bytes == 0 || guide->chosen_count == DATALOG_CHOSEN_MAX)
-            return command_misuse(invocation, "--sensors takes 1 to %d names, with commas between them",
+            return command_misuse(invocation, "--%s takes 1 to %d names in all, with commas between them", option,
                                   DATALOG_CHOSEN_MAX);
         guide->chosen[guide->chosen_count++] = (struct datalog_rule){DATALOG_SENSOR, name, false};
     }
     return COMMAND_DONE;
+}
+
+/* Without --sensors, a backtest's stations choose them. */
+static int datalog_options_read_sensors(const struct invocation *invocation, struct datalog_guide *guide) {
+    const char *sensors = option_named(invocation, "sensors");
+    int code = COMMAND_DONE;
+    if (sensors != NULL) return datalog_options_choose(invocation, "sensors", slice_of_text(sensors), guide);
+    for (uint32_t i = 0; i < invocation->repeats_count && code == COMMAND_DONE; i++) {
+        struct slice names = slice_of_text(invocation->repeats[i].value);
+        (void)scan_until(&names, "=");
+        if (datalog_options_is_repeat_of(invocation, i, "station"))
+            code = datalog_options_choose(invocation, "station", names, guide);
+    }
+    return code;
 }
 
 /* As the files' times are read, so in their zone. */
