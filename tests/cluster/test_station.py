@@ -129,6 +129,21 @@ def it_stays_a_batch_ahead_and_stalls_on_no_gap_and_no_short_file(cluster: Clust
     assert "0 reported" in command(folder, "station", "m0", files[0], *PUMPS)
 
 
+def a_replay_that_the_group_does_not_take_fails(cluster: Cluster, folder: Path) -> None:
+    """On one topic the member has reported otherwise. On the other, its partners have sealed the questions."""
+    propose(cluster, "belts", "sound,worn", "1m", "--window", "1s")
+    line = write(folder, "early.csv", pump_rows(0, 5)), "--topic", "belts", "--answer-every", 0
+    finish([begin(cluster, "station", f"m{m}", *line) for m in range(3)])
+    cluster.wait_until(lambda: sealed(cluster, "belts") == 5, "the questions are sealed")
+    cluster.settle()
+    said = command(folder, "station", "m3", *line, expect=1)
+    assert "5 too late" in said and "another name" in said, said
+    propose(cluster, "gears", "sound,worn", "1m", "--window", "1h")
+    cluster.run("tell", cluster.members[0].directory, minute(2), "--topic", "gears", "--loglik", "sound=1,worn=0")
+    said = command(folder, "station", "m0", "early.csv", "--topic", "gears", "--answer-every", 0, expect=1)
+    assert "4 reported" in said and "another name" in said, said
+
+
 def a_damaged_or_foreign_file_is_named(cluster: Cluster, folder: Path) -> None:
     state, line = folder / "m0" / "station-pumps.db", ("station", "m0", "s0.csv")
     whole = state.read_bytes()
@@ -171,6 +186,7 @@ def files() -> None:
         for case in (
             an_ambiguous_file_sends_nothing,
             it_stays_a_batch_ahead_and_stalls_on_no_gap_and_no_short_file,
+            a_replay_that_the_group_does_not_take_fails,
             a_damaged_or_foreign_file_is_named,
             it_learns_from_a_past_of_its_own_and_reports_only_after_it,
         ):
@@ -208,7 +224,9 @@ def answers() -> None:
         usual += "--column", "asset=machine"
         assert '"P 2"' in answer([events[0], f"{minute(2.5)},P 2"], *usual, expect=1)
         assert "--map 1=" in answer(["time,asset,truth", f"{minute(0)},p2,1"], expect=1)
-        assert "--wait" in answer(["time,asset,truth", f"{minute(90)},p2,worn"], expect=1)
+        unsealed = ["time,asset,truth", f"{minute(90)},p2,worn"]
+        assert "--wait" in answer(unsealed, expect=1)
+        assert f"p2/{minute(90)},worn" in answer(unsealed, "--dry-run", expect=1)
         said = answer(events, *usual, "--dry-run")
         assert f"p2/{minute(2)},worn" in said and f"'=p1/{minute(3)},sound" in said and "8 answers would be" in said, (
             said

@@ -201,12 +201,13 @@ static int answer_report(const struct engine_run *run, const struct answering *a
     return is_reached && json_array_size(refused) == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
-/* A log by time mostly reaches beyond the group's questions, so that is a failure only if it meets none. */
+/* A log by time mostly reaches beyond the group's questions, so that is a failure only if it meets none. A dry run still shows how the file was read. */
 static enum status answer_count_unsealed(struct answering *answering) {
     json_t *outcome = answering->outcome;
     const size_t unsealed = answering_drop_unsealed(answering);
     MUST(json_object_set_new(outcome, "unsealed", json_integer((json_int_t)unsealed)));
     if (unsealed == 0 || unsealed < answering->count) return STATUS_OK;
+    if (answering->is_dry_run && !answering->importer->is_json) answer_print_rows(answering);
     const struct slice first = answering_subject_at(answering, 0);
     return importer_fail(
         answering->importer, STATUS_NOT_SEALED,

@@ -218,7 +218,10 @@ static int station_conclude(struct station_parent *parent) {
     else
         (void)printf("%" PRIu64 " reported, %" PRIu64 " too late, and %" PRIu64 " answers learned\n", link->sent,
                      link->late, link->learned);
-    return COMMAND_DONE;
+    if (duty->is_live || (link->different == 0 && (link->sent > 0 || link->late == 0))) return COMMAND_DONE;
+    uplink_note(
+        link, "the group keeps what it had on those periods; to replay them anew, propose a topic with another name");
+    return COMMAND_REFUSED;
 }
 
 static int station_run(const struct invocation *invocation) {
