@@ -84,7 +84,11 @@ class _Dataset:
         """Of all its sensors, or of the chosen ones."""
         times, assets = frame.times(self.time, "time"), self._assets_of(frame)
         others = {self.time, self.asset or "asset", truth, "answered_at"}
-        for sensor in (it for it in frame.columns if it not in others and (chosen is None or it in chosen)):
+        for sensor in (it for it in frame.columns if it not in others):
+            if chosen is not None and sensor not in chosen:
+                if len(self.assets) == 1:
+                    frame.refuse_words(sensor, self.missing)
+                continue
             numbers = frame.numbers(sensor, self.missing)
             if chosen is not None or is_evidence(numbers):
                 rows = interleaved(times, numbers, assets)

@@ -63,9 +63,20 @@ class Frame:
         if words := [it for it in cells if not isinstance(it, Real)]:
             raise ValueError(
                 f"{self.place}[{name!r}] has {words[0]!r}, which is no number; name the column with asset= or truth=, "
-                "choose the others with sensors=, or add the value to missing="
+                "drop it, or add the value to missing="
             )
         return array("d", cells)
+
+    def refuse_words(self, name: str, missing: Collection[object]) -> None:
+        """A column that is no sensor, and has several words and no number, may tell assets apart."""
+        if getattr(getattr(self.columns[name], "dtype", None), "kind", "") in set("biufM"):
+            return
+        cells = [it for it in self.cells(name, "asset") if not is_missing(it) and it not in missing]
+        if all(isinstance(it, str) for it in cells) and len(set(cells)) > 1:
+            raise ValueError(
+                f"{self.place}[{name!r}] has words such as {cells[0]!r}, which may tell assets apart; "
+                "name the column with asset= or truth=, or drop it"
+            )
 
 
 def is_evidence(numbers: "array[float]") -> bool:

@@ -83,6 +83,9 @@ def a_fleet_in_one_frame() -> None:
     assert got.counts["worn"].right > 800 and got.counts["worn"].wrong < 12, got
     run = partial(credimus.backtest_readings, period=60)
     refuses("asset=", lambda: run(frame.drop(columns="asset")))
+    staggered = frame.assign(time=frame["time"] + pandas.to_timedelta(frame.index % PUMPS, unit="s"))
+    refuses("tell assets apart", lambda: run(staggered.rename(columns={"asset": "pump"}), sensors="ab"))
+    assert list(run(frame.assign(note=frame["asset"]), sensors="ab").reputations) == [*"ab"]
     refuses("truth=", lambda: run(frame.drop(columns="truth")))
     refuses("no column 'e'", lambda: run(frame, sensors="abe"))
     refuses("none of", lambda: run(frame, hypotheses=["sound", "broken"]))
