@@ -16,7 +16,7 @@
     {"limits", "X,...", "the truth is a number: up to X it is the first hypothesis, and above X the next", 0}, \
     {"otherwise", "HYPOTHESIS", "the answers are a complete log of events, and this was true at all other times", 0}, \
     {"until", "TIME", "with --otherwise: the log is complete up to this time", 0}
-#define DATALOG_GAPS_SPEC {"gaps", "outage", "periods without a truth are outages of the reference, which count against nobody", 0}
+#define DATALOG_GAPS_SPEC {"gaps", "outage", "periods without a truth are outages of the reference, and make no verdict wrong", 0}
 /* clang-format on */
 
 /* It points into itself, so it must not be copied. */

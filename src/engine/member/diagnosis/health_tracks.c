@@ -228,8 +228,8 @@ static void health_tracks_astray(struct text *detail, const struct health_track 
 }
 
 #define HEALTH_TRACKS_DUE "To see what is due: credimus answer MEMBER_DIR --due --topic TOPIC"
-#define HEALTH_TRACKS_CREDIT                                                                                                        \
-    "Each call that an answer confirms adds 1, and a wrong or overdue one takes 4. If the credit stays low although answers come, " \
+#define HEALTH_TRACKS_CREDIT                                                                                                              \
+    "Each call that an answer confirms adds 1, and a wrong or overdue one takes up to 4. If the credit stays low although answers come, " \
     "the sensors are too weak or wrong, which `credimus backtest` shows. " HEALTH_TRACKS_DUE
 
 static const struct {
