@@ -40,6 +40,12 @@ bool replica_holds_back(const struct replica *r, const struct tip *tip) {
     return false;
 }
 
+/* Whether a later batch of this lane might find no place. */
+bool replica_hold_is_full(const struct replica *r, uint32_t member) {
+    const struct hold *hold = &r->holds[member];
+    return hold->count == HELD_LANE_MAX || HELD_LANE_BYTES_MAX - hold->bytes < FRAME_BYTES_MAX;
+}
+
 void replica_release(struct replica *r, struct held *held) {
     struct hold *hold = &r->holds[held->header->member];
     pool_give(&hold->pool, held->memory, held->bytes);

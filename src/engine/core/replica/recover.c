@@ -218,11 +218,13 @@ enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce)
 }
 
 /* Whether our lane is restored up to this batch. Void batches don't need to be. One stuck on hold for lost deps
- * counts after a while, and is resubmitted in the next life. */
+ * counts after a while, and is resubmitted in the next life. So does one that finds no place behind such batches, once no
+ * block waits that could free them: each peer may hold others, and together more than we can. */
 static bool lane_is_back(const struct replica *r, const struct tip *tip) {
     if (tip->seq == 0 || r->lanes.lanes[r->self].sealed || lanes_skipped(&r->lanes, r->self, tip->seq)) return true;
     if (lanes_holds(&r->lanes, r->self, tip->seq, &tip->hash)) return true;
-    return r->now.mono_us >= r->recover_since_us + HELD_LONG_US && replica_held(r, tip) != NULL;
+    if (r->now.mono_us < r->recover_since_us + HELD_LONG_US) return false;
+    return replica_held(r, tip) != NULL || (replica_hold_is_full(r, r->self) && r->queue_count == 0);
 }
 
 /* Whether a reply accounts for our votes. Peers drop the votes of final views, so on an ordinary start we must first

@@ -645,6 +645,7 @@ enum status contents_on_duplicate(struct replica *r, uint32_t from, const struct
 /* hold.c */
 const struct held *replica_held(const struct replica *r, const struct tip *tip);
 bool replica_holds_back(const struct replica *r, const struct tip *tip);
+bool replica_hold_is_full(const struct replica *r, uint32_t member);
 bool replica_hold(struct replica *r, const struct header *header, const struct hash *hash, struct slice header_bytes,
                   struct slice body, struct slice contents, const struct tip *root);
 void replica_release(struct replica *r, struct held *held);
