@@ -250,8 +250,11 @@ static uint64_t duty_grace_us(const struct station_duty *duty) {
 /* Reports that the group keeps refusing would hold back all later ones. */
 static enum status duty_try_sending(struct station_duty *duty) {
     const enum status status = duty_send(duty);
-    if (status == STATUS_NOT_ALLOWED) return uplink_drop(&duty->link, duty->file);
-    return status == STATUS_UNAVAILABLE || duty_is_refusal(status) ? STATUS_OK : status;
+    const bool is_away = status == STATUS_UNAVAILABLE || duty_is_refusal(status);
+    const bool is_full = is_away && state_file_is_full(duty->file);
+    if (is_full) (void)uplink_fail(&duty->link, STATUS_TOO_MANY, "the station's file is full of unsent reports");
+    if (is_full || status == STATUS_NOT_ALLOWED) return uplink_drop(&duty->link, duty->file);
+    return is_away ? STATUS_OK : status;
 }
 
 /* After a clock that was ahead, all readings would be late until its time has really come. But if the group has sealed a later period, it
@@ -315,6 +318,7 @@ enum status duty_read(struct station_duty *duty, const char *asset, const char *
     }
     if (why == NULL && !duty->is_live && time_us >= duty->since_us)
         TRY(duty_replay_until(duty, duty_start_of(duty, time_us)));
+    if (!duty->is_live && state_file_is_full(duty->file)) TRY(duty_send_all(duty));
     const int fate =
         why == NULL ? credimus_station_read(duty->station, asset, sensor, time_us, value) : CREDIMUS_READING_LATE;
     if (fate == CREDIMUS_READING_TAKEN) {

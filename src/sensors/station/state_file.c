@@ -19,7 +19,7 @@
 enum { STATE_FILE_VERSION = 1, STATE_FILE_APPLICATION = 0x43725374 /* "CrSt" */ };
 /* The model is saved after so many lessons. So many of those are kept, for corrections. */
 enum { STATE_FILE_LESSONS_PER_MODEL = 5000, STATE_FILE_LESSONS_MAX = 50000 };
-/* Of reports without an answer. The oldest ones go first, so that the file stays under a gigabyte or so. */
+/* Of reports without an answer. The oldest ones that are sent go first, so that the file stays under a gigabyte or so. */
 #define STATE_FILE_WAITING_BYTES_MAX (INT64_C(512) << 20)
 /* As a lesson's truth: the model was fitted at this point. */
 enum { STATE_FILE_FIT = -2 };
@@ -45,7 +45,7 @@ static const char state_file_schema[] =
     X(DROP_EMPTY, "DELETE FROM reports WHERE id > ? AND id <= ? AND example IS NULL")                                      \
     X(DROP_OLD, "DELETE FROM reports WHERE key < ? AND +id <= ?")                                                          \
     X(DROP_AHEAD, "DELETE FROM reports WHERE key >= ?")                                                                    \
-    X(DROP_FIRST, "DELETE FROM reports WHERE id <= ?")                                                                     \
+    X(DROP_FIRST, "DELETE FROM reports WHERE id <= min(?, ?)")                                                             \
     X(AWAITS, "SELECT 1 FROM reports WHERE key >= ? LIMIT 1")                                                              \
     X(TAKE_REPORT, "DELETE FROM reports WHERE key = ? RETURNING example")                                                  \
     X(FIND_LESSON, "SELECT example FROM lessons WHERE key = ? LIMIT 1")                                                    \
@@ -321,7 +321,7 @@ enum status state_file_commit(struct state_file *file, bool has_new_model) {
     }
     if (file->has_new_reports)
         TRY(state_file_run(file,
-                           state_file_bind(file, STATE_FILE_DROP_FIRST, "i",
+                           state_file_bind(file, STATE_FILE_DROP_FIRST, "ii", file->last_sent,
                                            file->last_report - STATE_FILE_WAITING_BYTES_MAX / file->report_bytes)));
     file->has_new_reports = false;
     TRY(state_file_run(file, state_file_bind(file, STATE_FILE_WRITE_STATION, "itiiii", (int64_t)file->marks.until_us,
@@ -350,6 +350,10 @@ enum status state_file_add_report(struct state_file *file, const struct credimus
     return state_file_run(file,
                           state_file_bind(file, STATE_FILE_ADD_REPORT, "itbb", ++file->last_report, key,
                                           writer_slice(&writer), slice_of(report->example, report->example_size)));
+}
+
+bool state_file_is_full(const struct state_file *file) {
+    return (file->last_report - file->last_sent) * file->report_bytes > STATE_FILE_WAITING_BYTES_MAX;
 }
 
 static bool state_file_take_report(const struct state_file *file, sqlite3_stmt *row, char *ret_subject,

@@ -36,6 +36,8 @@ struct state_file_marks *state_file_marks(struct state_file *file);
 enum status state_file_commit(struct state_file *file, bool has_new_model) MUST_USE;
 
 enum status state_file_add_report(struct state_file *file, const struct credimus_station_report *report) MUST_USE;
+/* Whether the unsent reports pass its limit. It never forgets those by itself, so send or drop some. */
+bool state_file_is_full(const struct state_file *file);
 
 /* The oldest reports that are committed and not sent. */
 enum { STATE_FILE_OUTBOX_MAX = 10000 };
