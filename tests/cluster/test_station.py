@@ -556,6 +556,21 @@ def a_file_that_is_moved_away_after_a_kill_leaves_nothing_behind(cluster: Cluste
     assert "1 reported" in command(folder, *line)
 
 
+def a_resumed_station_goes_on_after_a_first_message_without_a_reading(cluster: Cluster) -> None:
+    propose(cluster, "quiet", "sound,worn", "1s", "--window", "1h")
+    finish([begin_piped(cluster, "resumed.db", '{"heat": 1}', topic="quiet")])
+    line = "station", "m0", "-", "--topic", "quiet", "--state", "resumed.db"
+    station, first_s = begin(cluster, *line, stdin=subprocess.PIPE), int(time.time())
+
+    def has_reported() -> bool:
+        questions = cluster.members[0].get("/v1/questions?limit=1000")["questions"]
+        return any(it.get("topic") == "quiet" and it["subject"] > stamp(first_s + 3) for it in questions)
+
+    with watched(station):
+        feed(station, '{"heat": "unavailable"}')
+        cluster.wait_until(has_reported, "it reports on periods without readings")
+
+
 def a_past_of_its_own_is_not_held_into_the_present(cluster: Cluster) -> None:
     folder = Path(cluster.directory)
     past = write(folder, "then.csv", ["time,asset,heat,truth", *(f"{minute(at)},old,{at},sound" for at in range(3))])
@@ -623,6 +638,7 @@ def pipes() -> None:
             a_sensor_that_counts_is_named_or_kept,
             a_number_in_another_spelling_costs_only_its_line,
             a_file_that_is_moved_away_after_a_kill_leaves_nothing_behind,
+            a_resumed_station_goes_on_after_a_first_message_without_a_reading,
             a_past_of_its_own_is_not_held_into_the_present,
             it_goes_on_after_a_clock_that_was_ahead,
             the_service_reports_with_its_token_and_ends_with_its_station,

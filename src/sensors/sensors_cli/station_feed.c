@@ -246,8 +246,11 @@ static enum status station_feed_follow(struct station_feed *feed, struct input *
     for (uint64_t ticked_us = 0; !is_over;) {
         TRY(station_feed_judge_past(feed, rest->name));
         if (log->take == NULL && station_feed_is_recent(log)) TRY(station_feed_start(feed, rest->name, true));
-        if (log->take != NULL && log->now_us - ticked_us >= STATION_TICK_MS * UINT64_C(1000)) {
-            station_feed_put(feed, FEED_TICK, ticked_us = log->now_us);
+        const bool is_idle = log->take == NULL && log->newest_us == 0;
+        if (is_idle && ticked_us == 0) ticked_us = log->now_us;
+        if ((log->take != NULL || is_idle) &&
+            log->now_us - ticked_us >= (is_idle ? STATION_IDLE_MS : STATION_TICK_MS) * UINT64_C(1000)) {
+            station_feed_put(feed, is_idle ? FEED_IDLE : FEED_TICK, ticked_us = log->now_us);
             station_feed_flush(feed);
         }
         left_outs_tell(&log->left_out, 10, log->importer->ports->note, log->importer->context);
