@@ -138,7 +138,7 @@ static enum status uplink_send_outbox(struct uplink *link, struct state_file *fi
     if (batch.different > 0 && link->different == 0)
         uplink_note(
             link,
-            "warning: this member had reported otherwise on %zu questions from %s on, and that stays; a member has one station for each asset",
+            "warning: this member had reported otherwise on %zu questions from %s on, and that stays; a member has one station for each asset, and one for its whole history",
             batch.different, outbox->subjects[0]);
     link->sent += batch.accepted + batch.repeated - batch.different;
     link->late += batch.late;
