@@ -72,11 +72,19 @@ class Frame:
         if getattr(getattr(self.columns[name], "dtype", None), "kind", "") in set("biufM"):
             return
         cells = [it for it in self.cells(name, "asset") if not is_missing(it) and it not in missing]
-        if all(isinstance(it, str) for it in cells) and len(set(cells)) > 1:
+        if all(isinstance(it, str) for it in cells) and len(set(cells)) > 1 and not any(map(_is_numeral, set(cells))):
             raise ValueError(
                 f"{self.place}[{name!r}] has words such as {cells[0]!r}, which may tell assets apart; "
                 "name the column with asset= or truth=, or drop it"
             )
+
+
+def _is_numeral(text: str) -> bool:
+    try:
+        float(text)
+    except ValueError:
+        return False
+    return True
 
 
 def is_evidence(numbers: "array[float]") -> bool:

@@ -203,6 +203,9 @@ def the_summary_counts_what_the_table_has(folder: Path) -> None:
     )
     said = backtest(folder, [*table(), f"{minute(0.5)},,,NaN,"], "--station", "a=heat", "--station", "b=hum")
     assert "the sensors are heat, hum; not used: flow, door" in said and "NaN" not in said, said
+    spare = write(folder, "spare.csv", ["time,wind", f"{minute(0)},1", f"{minute(1)},3"])
+    counted = table("time,hid,hold", lambda at: f"{minute(at)},{at},7")
+    assert "the sensors are heat, hum; " in backtest(folder, counted, spare, "--station", "a=h*")
 
 
 def an_asset_that_is_far_worse_is_named(folder: Path) -> None:

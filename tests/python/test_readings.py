@@ -86,6 +86,8 @@ def a_fleet_in_one_frame() -> None:
     staggered = frame.assign(time=frame["time"] + pandas.to_timedelta(frame.index % PUMPS, unit="s"))
     refuses("tell assets apart", lambda: run(staggered.rename(columns={"asset": "pump"}), sensors="ab"))
     assert list(run(frame.assign(note=frame["asset"]), sensors="ab").reputations) == [*"ab"]
+    one = frame[frame["asset"] == "p0"].drop(columns="asset")
+    assert list(run(one.assign(c=["unavailable", *map(str, one["c"][1:])]), sensors="ab").reputations) == [*"ab"]
     refuses("truth=", lambda: run(frame.drop(columns="truth")))
     refuses("no column 'e'", lambda: run(frame, sensors="abe"))
     refuses("none of", lambda: run(frame, hypotheses=["sound", "broken"]))

@@ -62,7 +62,7 @@ static enum status datalog_add_sensor(struct datalog_file *file, const struct da
         datalog_guide_chooses(log->guide, name, is_column ? heading : (struct column){name, 0}),
         is_column,
         .is_time = datalog_looks_like_time(row, row->record->values[column]),
-        .is_counter = is_column && log->guide->chosen_count == 0};
+        .is_counter = is_column && !log->guide->keeps_chosen};
     (void)datalog_names_enter(&file->sensors, name);
     return STATUS_OK;
 }
@@ -218,7 +218,7 @@ static bool datalog_has_numbers(const struct datalog_sensor *sensor) {
 bool datalog_is_sensor(const struct datalog *log, uint32_t sensor) {
     const struct datalog_sensor *own = &log->sensors[sensor];
     if (!datalog_has_numbers(own)) return false;
-    if (own->varies || log->now_us > 0 || log->guide->chosen_count > 0) return true;
+    if (own->varies || log->now_us > 0 || log->guide->keeps_chosen) return true;
     for (const struct datalog_sensor *it = log->sensors; it < log->sensors + log->sensors_count; it++)
         if (it->file == own->file && it->varies && datalog_has_numbers(it)) return false;
     return true;
@@ -256,7 +256,7 @@ enum status datalog_judge_sensors(struct datalog *log, const char *name) {
         count += datalog_is_sensor(log, s);
         (void)names_add(datalog_is_sensor(log, s) ? &used : &unused, slice_of_text(sensor->name));
     }
-    if (count == 0 && log->now_us == 0)
+    if (count == 0 && log->now_us == 0 && (log->guide->keeps_chosen || log->guide->chosen_count == 0))
         return importer_fail(log->importer, STATUS_NOT_FOUND, "%s has no readings%s%s%s", name,
                              unused.text[0] != '\0' ? "; these hold none, or are not among --sensors: " : "",
                              unused.text, unused.text[0] != '\0' ? ". --map WORD=NUMBER gives a word a value" : "");

@@ -35,6 +35,7 @@ struct datalog_guide {
     } rules[GUIDE_RULES_MAX];
     uint32_t chosen_count; /* 0: all sensors are */
     struct datalog_rule chosen[DATALOG_CHOSEN_MAX];
+    bool keeps_chosen; /* by --sensors: each file has one, and counters and constants among them are evidence too */
     uint32_t missing_count;
     struct slice missing[DATALOG_MISSING_MAX];
     uint64_t choices_met; /* a bit for each of the guide's */

@@ -141,9 +141,10 @@ static enum status trial_add_given_station(struct trial_run *run, const char *te
         for (uint32_t s = 0; s < log->sensors_count; s++)
             is_there |= datalog_is_sensor(log, s) && trial_names_sensor(name, &log->sensors[s]);
         if (!is_there)
-            return importer_fail(run->importer, STATUS_MISSING,
-                                 "--station %s: \"%.*s\" holds no readings, or is not among --sensors", text,
-                                 (int)name.bytes, (const char *)name.data);
+            return importer_fail(
+                run->importer, STATUS_MISSING,
+                "--station %s: there is no sensor \"%.*s\", or it is not used, as when it never changes", text,
+                (int)name.bytes, (const char *)name.data);
     }
     for (uint32_t s = 0; s < log->sensors_count; s++) {
         bool is_named = false;

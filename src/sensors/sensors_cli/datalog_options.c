@@ -53,7 +53,8 @@ static int datalog_options_choose(const struct invocation *invocation, const cha
 static int datalog_options_read_sensors(const struct invocation *invocation, struct datalog_guide *guide) {
     const char *sensors = option_named(invocation, "sensors");
     int code = COMMAND_DONE;
-    if (sensors != NULL) return datalog_options_choose(invocation, "sensors", slice_of_text(sensors), guide);
+    guide->keeps_chosen = sensors != NULL && sensors[0] != '\0';
+    if (guide->keeps_chosen) return datalog_options_choose(invocation, "sensors", slice_of_text(sensors), guide);
     for (uint32_t i = 0; i < invocation->repeats_count && code == COMMAND_DONE; i++) {
         struct slice names = slice_of_text(invocation->repeats[i].value);
         (void)scan_until(&names, "=");
