@@ -10,7 +10,7 @@
  *
  * The lane: a batch may have reached only liars or peers that don't reply, so no number of replies shows which seqs
  * are unused. The lane stays closed until it is renewed (renew.c). Sent batches survive: each reply carries the
- * newest one that the peer holds, and counts only once that is back in the lane. After q replies, the member waits
+ * newest one that the peer holds, and counts only once that is back, or can't be (lane_is_back). After q replies, the member waits
  * briefly for the rest.
  *
  * A small group has no certificate without this member, so it must go on voting where the others are. That is safe while
@@ -219,12 +219,14 @@ enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce)
 
 /* Whether our lane is restored up to this batch. Void batches don't need to be. One stuck on hold for lost deps
  * counts after a while, and is resubmitted in the next life. So does one that finds no place behind such batches, once no
- * block waits that could free them: each peer may hold others, and together more than we can. */
+ * block waits that could free them: each peer may hold others, and together more than we can. That takes a closed lane,
+ * since otherwise the unseen batch may be all that would show our amnesia. */
 static bool lane_is_back(const struct replica *r, const struct tip *tip) {
     if (tip->seq == 0 || r->lanes.lanes[r->self].sealed || lanes_skipped(&r->lanes, r->self, tip->seq)) return true;
     if (lanes_holds(&r->lanes, r->self, tip->seq, &tip->hash)) return true;
     if (r->now.mono_us < r->recover_since_us + HELD_LONG_US) return false;
-    return replica_held(r, tip) != NULL || (replica_hold_is_full(r, r->self) && r->queue_count == 0);
+    return replica_held(r, tip) != NULL ||
+           (r->lane_closed && replica_hold_is_full(r, r->self) && r->queue_count == 0);
 }
 
 /* Whether a reply accounts for our votes. Peers drop the votes of final views, so on an ordinary start we must first
