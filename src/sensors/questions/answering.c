@@ -64,12 +64,15 @@ struct slice answering_due_subject(const json_t *due) {
     return slice_of_text(reply_text(due, "subject", ""));
 }
 
-enum status answering_each_due(struct importer *importer, const char *topic,
+enum status answering_each_due(struct importer *importer, const char *topic, bool is_all,
                                void (*visit)(void *context, json_t *due), void *context) {
     char path[ANSWERING_PATH_BYTES], cursor[64] = "";
     do {
         struct reply reply;
-        (void)snprintf(path, sizeof path, "/v1/topics/%s/due%s%s", topic, cursor[0] != '\0' ? "?cursor=" : "",
+        (void)snprintf(path, sizeof path, "/v1/topics/%s/due%s%s%s", topic, is_all ? "?all=true" : "",
+                       cursor[0] == '\0' ? ""
+                       : is_all          ? "&cursor="
+                                         : "?cursor=",
                        cursor);
         TRY(importer_get(importer, path, &reply));
         const json_t *due = json_object_get(reply.json, "due");

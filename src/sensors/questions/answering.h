@@ -42,8 +42,8 @@ void answering_free(struct answering *answering);
 
 /* Of a due question as the API has it. Empty if the member's log lacks it. */
 struct slice answering_due_subject(const json_t *due);
-/* Visits a topic's due questions as the API has them, in the order of sealing. */
-enum status answering_each_due(struct importer *importer, const char *topic,
+/* Visits a topic's due questions as the API has them, in the order of sealing. `is_all`: instead all that await an answer, also those on which this member has voted. */
+enum status answering_each_due(struct importer *importer, const char *topic, bool is_all,
                                void (*visit)(void *context, json_t *due), void *context) MUST_USE;
 
 #endif

@@ -74,13 +74,14 @@ static enum status answer_list_due(struct importer *importer, const char *topic)
     size_t unnamed = 0;
     if (importer->is_json) {
         json_t *all = json_pack("{s:[]}", "due");
-        const enum status status = answering_each_due(importer, topic, answer_keep_due, json_object_get(all, "due"));
+        const enum status status =
+            answering_each_due(importer, topic, false, answer_keep_due, json_object_get(all, "due"));
         if (status == STATUS_OK) reply_print(all);
         json_decref(all);
         return status;
     }
     (void)puts("subject,truth,sealed,overdue_at");
-    TRY(answering_each_due(importer, topic, answer_print_due, &unnamed));
+    TRY(answering_each_due(importer, topic, false, answer_print_due, &unnamed));
     if (unnamed > 0)
         importer_note(
             importer,

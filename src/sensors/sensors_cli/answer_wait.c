@@ -45,7 +45,7 @@ static enum status waiter_take_turn(struct waiter *waiter, answer_check *check) 
     struct answering *all = waiter->all, *turn = &waiter->turn;
     answering_free(turn);
     *turn = (struct answering){all->importer, all->topic, all->ack, .is_correction = all->is_correction};
-    TRY(answering_each_due(all->importer, all->topic, waiter_take_due, waiter));
+    TRY(answering_each_due(all->importer, all->topic, false, waiter_take_due, waiter));
     if (turn->count == 0) return STATUS_OK;
     if (waiter->log->is_by_time) TRY(answer_log_check_assets(waiter->log));
     if (check != NULL) TRY(check(turn, all->outcome));
