@@ -9,6 +9,7 @@
 #include "home/machine_clock.h"
 #include "learning/replay.h"
 #include "learning/station.h"
+#include "reader/field/names.h"
 
 #define DUTY_SECOND_US UINT64_C(1000000)
 /* A live period stays open for a tenth of its length, and at most so long, for readings that are on their way. */
@@ -107,11 +108,13 @@ enum status duty_start(struct station_duty *duty, bool is_live, uint64_t now_us,
                        length_us = period_length_us(duty->link.period);
         duty->batch_us = last_us - last_us / length_us % duty->answer_every * length_us;
     }
+    duty->known_sensors = duty->station->sensors_count;
     if (parts[0].bytes == 0 || !is_new) return STATUS_OK;
     for (size_t i = 0; i < 2; i++)
         if (credimus_station_load(duty->station, parts[i].data, parts[i].bytes, &fault) != 0)
             return uplink_fail(&duty->link, STATUS_BAD_VALUE, "--learn: %s", fault);
     marks->until_us = 1;
+    duty->known_sensors = duty->station->sensors_count;
     return duty_blame(duty, state_file_commit(duty->file, true));
 }
 
@@ -308,6 +311,19 @@ static bool duty_lacks_place(struct station_duty *duty, const char *sensor) {
            station_find_sensor(duty->station, slice_of_text(sensor), &place) == CREDIMUS_READING_TOO_MANY;
 }
 
+/* A file's headings and a broker's keys often differ, and the model can't know that they mean the same. */
+static void duty_note_new_sensor(struct station_duty *duty) {
+    struct names known = {""};
+    if (duty->known_sensors == 0 || duty->station->sensors_count == duty->known_sensors) return;
+    for (uint32_t s = 0; s < duty->known_sensors; s++)
+        (void)names_add(&known, slice_of_text(duty->station->sensors[s]));
+    uplink_note(
+        &duty->link,
+        "warning: the sensor %s is new, so the station has learned nothing about it; if it is one of these, give it that name: %s",
+        duty->station->sensors[duty->known_sensors], known.text);
+    duty->known_sensors = 0;
+}
+
 enum status duty_read(struct station_duty *duty, const char *asset, const char *sensor, uint64_t time_us,
                       double value, uint64_t now_us) {
     char time[RFC3339_BYTES];
@@ -321,6 +337,7 @@ enum status duty_read(struct station_duty *duty, const char *asset, const char *
     if (!duty->is_live && state_file_is_full(duty->file)) TRY(duty_send_all(duty));
     const int fate =
         why == NULL ? credimus_station_read(duty->station, asset, sensor, time_us, value) : CREDIMUS_READING_LATE;
+    duty_note_new_sensor(duty);
     if (fate == CREDIMUS_READING_TAKEN) {
         duty->first_us = num_min_u64(duty->first_us, duty_start_of(duty, time_us));
         duty->newest_us = num_max_u64(duty->newest_us, time_us);
