@@ -67,6 +67,14 @@ def spellings() -> dict[str, tuple[list[str], tuple[str, ...]]]:
             table("time;count;total;site", lambda at: f"{minute(at)};1.234;{at},5;north", ";"),
             ("--sensors", ",".join(SENSORS)),
         ),
+        "flags": (
+            table("time,heat flag,hum flag", lambda at: f"{minute(at)},{'AB'[at % 2]},{'AE'[at % 3 == 0]}"),
+            ("--column", "ignore=*flag"),
+        ),
+        "midnight as 24:00": (
+            table(time=lambda at: minute(at, "%Y-%m-%d %H:%M") if at % 1440 else minute(at - 1, "%Y-%m-%d 24:00")),
+            (),
+        ),
         "R's row names": (table("date", lambda at: f'"{at + 1}","{minute(at)}"'), ()),
         "HOBO": (
             [*hobo, *table("", lambda at: f"{at + 1},{minute(at + 60, '%m/%d/%y %I:%M:%S %p')}")[1:]],
@@ -148,6 +156,7 @@ def what_is_ambiguous_is_refused_with_its_option(folder: Path) -> None:
     for lines, options, answers, words in [
         (table(time=lambda at: minute(at, "%d/%m/%Y %H:%M")), (), ANSWERS, "--dates dmy"),
         (pumps, (), ANSWERS, "--column asset="),
+        (table("time,a,b", lambda at: f"{minute(at)},x{at % 2},y{at % 2}"), (), ANSWERS, "have words too: b"),
         (pumps, ("--sensors", "heat"), ANSWERS, "--column asset="),
         (pumps, ("--station", "a=heat"), ANSWERS, "--column asset="),
         (pumps, ("--column", "asset=pump"), ANSWERS, "if it has another name here"),

@@ -236,7 +236,14 @@ static enum status datalog_refuse_words(const struct datalog *log, const char *n
         "the column \"%s\" has words such as \"%s\", which may tell assets or sensors apart. Say what it is with --column asset=, sensor= or truth=; give its words numbers with --map WORD=NUMBER; or leave it out with ",
         field, sensor->word);
     advice_column(&blame, COLUMN_IGNORE, column);
-    return input_refuse(log->importer, name, STATUS_CONFLICT, &blame, "");
+    struct names others = {""};
+    char more[NAMES_BYTES + 128] = "";
+    for (const struct datalog_sensor *it = sensor + 1; it < log->sensors + log->sensors_count; it++)
+        if (datalog_may_name_assets(log->file, it)) (void)names_add(&others, slice_of_text(it->name));
+    if (others.text[0] != '\0')
+        (void)snprintf(more, sizeof more, ". A * at either end of a name takes many, and these have words too: %s",
+                       others.text);
+    return input_refuse(log->importer, name, STATUS_CONFLICT, &blame, more);
 }
 
 enum status datalog_judge_words(const struct datalog *log, const char *name) {

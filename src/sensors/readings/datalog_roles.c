@@ -54,7 +54,11 @@ enum status datalog_guide_check(const struct datalog_guide *guide, bool is_live,
 
 /* Roles. */
 
+/* "*flag" names all columns that end so. */
 static bool datalog_roles_is_named(const struct named_row *record, uint32_t i, struct slice name) {
+    const struct slice heading = record->columns[i].name;
+    if (name.bytes > 1 && name.bytes <= heading.bytes && scan_prefix(&name, "*"))
+        return column_is((struct column){slice_of(heading.data + heading.bytes - name.bytes, name.bytes), 0}, name);
     return column_is(record->columns[i], name) || column_is((struct column){record->names[i], 0}, name);
 }
 
@@ -207,7 +211,7 @@ static enum status datalog_roles_settle_time(const struct named_row *record, str
         if (roles->has[DATALOG_TIME])
             return blame_line(
                 ret_blame, record->line, STATUS_BAD_VALUE,
-                "\"%.*s\" and \"%.*s\" both have times; name the right one with --column time=NAME, or both if they are a date and its time of day",
+                "\"%.*s\" and \"%.*s\" both have times; name the right one with --column time=NAME, or give that option for each if they are a date and its time of day",
                 (int)found.bytes, (const char *)found.data, (int)name.bytes, (const char *)name.data);
         found = name;
         roles->of[i] = DATALOG_TIME;
