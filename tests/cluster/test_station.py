@@ -128,8 +128,9 @@ def it_stays_a_batch_ahead_and_stalls_on_no_gap_and_no_short_file(cluster: Clust
     assert sealed(cluster, "pumps") == 1000 and len(verified(cluster, "pumps")) > 100
     assert "0 reported" in command(folder, "station", "m0", files[0], *PUMPS)
     outages = "answer", "m0", "--from", truths, "--gaps", "outage", *PUMPS
+    command(folder, "answer", "m0", minute(450), "worn", "--correct", *PUMPS)
     assert "--correct" in command(folder, *outages, expect=1)
-    assert "140 answers accepted" in command(folder, *outages, "--correct")
+    assert "139 answers accepted" in command(folder, *outages, "--correct")
 
 
 def a_replay_that_the_group_does_not_take_fails(cluster: Cluster, folder: Path) -> None:

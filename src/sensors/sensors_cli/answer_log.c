@@ -107,18 +107,20 @@ void answer_log_add_due(struct answer_log *log, struct answering *answering, con
 struct answer_log_visit {
     struct answer_log *log;
     struct answering *answering;
-    bool skips_waiting;
 };
 
 static void answer_log_add_unnamed(void *context, json_t *due) {
     const struct answer_log_visit *visit = context;
     struct truths_piece piece;
-    if (visit->skips_waiting && !json_is_true(json_object_get(due, "answered"))) return;
     if (answer_log_find(visit->log, due, &piece) && piece.known_us == 0 && piece.truth != CREDIMUS_NO_ANSWER)
         answer_log_add(visit->log, visit->answering, answering_due_subject(due), piece.truth);
 }
 
-/* An outage is also meant for the questions on which this checker has voted, as --wait does by abstaining on a gap. */
+/* --wait abstains on a gap, and --gaps outage may come later. It never replaces a truth that this checker has given. */
+static void answer_log_add_abstained(void *context, json_t *due) {
+    if (json_is_true(json_object_get(due, "abstained"))) answer_log_add_unnamed(context, due);
+}
+
 enum status answer_log_add_all(struct answer_log *log, struct answering *answering) {
     const struct datalog *own = &log->options.log;
     const struct timeline *truths = &own->dataset->truths;
@@ -128,11 +130,10 @@ enum status answer_log_add_all(struct answer_log *log, struct answering *answeri
         period_subject_put(&writer, slice_of_text(own->assets.texts[it->asset]), it->start_us);
         if (it->start_us >= log->options.since_us) answer_log_add(log, answering, writer_slice(&writer), it->truth);
     }
-    struct answer_log_visit visit = {log, answering, truths->terms.gaps_are_outages};
+    struct answer_log_visit visit = {log, answering};
     TRY(answering_each_due(own->importer, answering->topic, false, answer_log_add_unnamed, &visit));
-    if (!visit.skips_waiting) return STATUS_OK;
-    visit.skips_waiting = false;
-    return answering_each_due(own->importer, answering->topic, true, answer_log_add_unnamed, &visit);
+    if (!truths->terms.gaps_are_outages) return STATUS_OK;
+    return answering_each_due(own->importer, answering->topic, true, answer_log_add_abstained, &visit);
 }
 
 /* Only while some due asset has no event, since otherwise none can be the one that was meant. */

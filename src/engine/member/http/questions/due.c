@@ -15,7 +15,7 @@
 struct due_question {
     struct question_id id;
     uint64_t number, until_us;
-    bool is_overdue, is_answered;
+    bool is_overdue, is_answered, has_abstained;
     uint32_t abstentions;
     size_t subject_at, subject_bytes; /* in the page's subjects; none if the log lacks the question */
     uint64_t sealed_us;
@@ -65,10 +65,11 @@ static void due_gather(const struct http *http, const struct record_topic *topic
         if (!is_awaited && (!has_answered || one.question.answer == TRACK_PASSED_OVER)) continue;
         const bool has_voted = http->self < one.votes.bytes && one.votes.data[http->self] > 0;
         if ((has_voted && !page->has_all) || (!one.is_drawn && topic->terms.track.check_one_in > 1)) continue;
-        due_insert(page, (struct due_question){one.id, one.question.number, machine_waiting_until_us(machine, &one),
-                                               .is_overdue = is_awaited && one.question.is_overdue,
-                                               .is_answered = !is_awaited,
-                                               .abstentions = due_count_abstentions(one.votes)});
+        due_insert(page, (struct due_question){
+                             one.id, one.question.number, machine_waiting_until_us(machine, &one),
+                             .is_overdue = is_awaited && one.question.is_overdue, .is_answered = !is_awaited,
+                             .has_abstained = has_voted && vote_value(one.votes.data[http->self]) == TRACK_UNKNOWN,
+                             .abstentions = due_count_abstentions(one.votes)});
         if (page->count == page->most) before = page->questions[page->count - 1].number;
     }
 }
@@ -106,9 +107,9 @@ static void due_put(struct text *text, const struct due_page *page, const struct
         is_named ? slice_of(page->subjects.data + question->subject_at, question->subject_bytes) : slice_of(NULL, 0));
     render_word(text, "sealed", is_named ? rfc3339_put(question->sealed_us, RFC3339_SECONDS, time) : NULL);
     render_word(text, "overdue_at", until_us > 0 ? rfc3339_put(until_us, RFC3339_SECONDS, time) : NULL);
-    text_format(text, ", \"overdue\": %s, \"answered\": %s, \"abstentions\": %" PRIu32 "}",
+    text_format(text, ", \"overdue\": %s, \"answered\": %s, \"abstentions\": %" PRIu32 ", \"abstained\": %s}",
                 question->is_overdue ? "true" : "false", question->is_answered ? "true" : "false",
-                question->abstentions);
+                question->abstentions, question->has_abstained ? "true" : "false");
 }
 
 static void due_answer(struct request *request, const struct record_topic *topic, struct due_page *page) {
