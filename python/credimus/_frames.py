@@ -81,10 +81,9 @@ class Frame:
 
 def _is_numeral(text: str) -> bool:
     try:
-        float(text)
+        return "_" not in text and math.isfinite(float(text))
     except ValueError:
         return False
-    return True
 
 
 def is_evidence(numbers: "array[float]") -> bool:

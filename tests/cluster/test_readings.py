@@ -68,8 +68,8 @@ def spellings() -> dict[str, tuple[list[str], tuple[str, ...]]]:
             ("--sensors", ",".join(SENSORS)),
         ),
         "flags": (
-            table("time,heat flag,hum flag", lambda at: f"{minute(at)},{'AB'[at % 2]},{'AE'[at % 3 == 0]}"),
-            ("--column", "ignore=*flag"),
+            table("time,heat flag,hum flag (code)", lambda at: f"{minute(at)},{'AB'[at % 2]},{'AE'[at % 3 == 0]}"),
+            ("--column", "ignore=*flag*"),
         ),
         "midnight as 24:00": (
             table(time=lambda at: minute(at, "%Y-%m-%d %H:%M") if at % 1440 else minute(at - 1, "%Y-%m-%d 24:00")),

@@ -182,10 +182,10 @@ def it_learns_from_a_past_of_its_own_and_reports_only_after_it(cluster: Cluster,
     assert "learned from 600 periods" in said and "100 reported" in said, said
     for at, favoured in (610, "sound"), (617, "worn"):
         assert f"favours {favoured}" in command(folder, "show", "m1", minute(at), "--topic", "fans")
-    renamed = write(folder, "renamed.csv", ["time,temp", *pump_rows(700, 705)[1:]])
+    renamed = write(folder, "renamed.csv", ["time,temp,door", *(f"{row},{row[-1]}" for row in pump_rows(700, 705)[1:])])
     assert "is new" not in said
     said = command(folder, "station", "m1", renamed, "--topic", "fans", "--answer-every", 0)
-    assert said.count("the sensor temp is new") == 1 and "that name: heat" in said, said
+    assert said.count("is new") == 2 and "the sensor door" in said and "that name: heat" in said, said
 
 
 def files() -> None:

@@ -84,7 +84,8 @@ def a_fleet_in_one_frame() -> None:
     run = partial(credimus.backtest_readings, period=60)
     refuses("asset=", lambda: run(frame.drop(columns="asset")))
     staggered = frame.assign(time=frame["time"] + pandas.to_timedelta(frame.index % PUMPS, unit="s"))
-    refuses("tell assets apart", lambda: run(staggered.rename(columns={"asset": "pump"}), sensors="ab"))
+    pumps = staggered.assign(pump=frame["asset"].str.replace("p", "1_")).drop(columns="asset")
+    refuses("tell assets apart", lambda: run(pumps, sensors="ab"))
     assert list(run(frame.assign(note=frame["asset"]), sensors="ab").reputations) == [*"ab"]
     one = frame[frame["asset"] == "p0"].drop(columns="asset")
     assert list(run(one.assign(c=["unavailable", *map(str, one["c"][1:])]), sensors="ab").reputations) == [*"ab"]

@@ -54,11 +54,13 @@ enum status datalog_guide_check(const struct datalog_guide *guide, bool is_live,
 
 /* Roles. */
 
-/* "*flag" names all columns that end so. */
+/* A star at the start stands for any text, and then one at the end may also stand for none. */
 static bool datalog_roles_is_named(const struct named_row *record, uint32_t i, struct slice name) {
-    const struct slice heading = record->columns[i].name;
-    if (name.bytes > 1 && name.bytes <= heading.bytes && scan_prefix(&name, "*"))
-        return column_is((struct column){slice_of(heading.data + heading.bytes - name.bytes, name.bytes), 0}, name);
+    const struct slice heading = record->columns[i].name, rest = slice_of(name.data + 1, name.bytes - 1);
+    for (size_t at = 0; at < heading.bytes && name.data[0] == '*'; at++) {
+        const struct column end = {slice_of(heading.data + at, heading.bytes - at), 0};
+        if (column_is(end, rest) || column_is(end, scan_before(rest, "*"))) return true;
+    }
     return column_is(record->columns[i], name) || column_is((struct column){record->names[i], 0}, name);
 }
 

@@ -143,8 +143,8 @@ static enum status trial_add_given_station(struct trial_run *run, const char *te
         if (!is_there)
             return importer_fail(
                 run->importer, STATUS_MISSING,
-                "--station %s: there is no sensor \"%.*s\", or it is not used, as when it never changes", text,
-                (int)name.bytes, (const char *)name.data);
+                "--station %s: there is no sensor \"%.*s\", or it is not used; --sensors keeps one that never changes, or counts the rows",
+                text, (int)name.bytes, (const char *)name.data);
     }
     for (uint32_t s = 0; s < log->sensors_count; s++) {
         bool is_named = false;

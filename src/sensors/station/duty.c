@@ -312,16 +312,18 @@ static bool duty_lacks_place(struct station_duty *duty, const char *sensor) {
 }
 
 /* A file's headings and a broker's keys often differ, and the model can't know that they mean the same. */
-static void duty_note_new_sensor(struct station_duty *duty) {
-    struct names known = {""};
-    if (duty->known_sensors == 0 || duty->station->sensors_count == duty->known_sensors) return;
-    for (uint32_t s = 0; s < duty->known_sensors; s++)
-        (void)names_add(&known, slice_of_text(duty->station->sensors[s]));
-    uplink_note(
-        &duty->link,
-        "warning: the sensor %s is new, so the station has learned nothing about it; if it is one of these, give it that name: %s",
-        duty->station->sensors[duty->known_sensors], known.text);
-    duty->known_sensors = 0;
+static void duty_note_new_sensors(struct station_duty *duty) {
+    const struct credimus_station *station = duty->station;
+    for (; duty->known_sensors > 0 && duty->known_sensors + duty->noted_sensors < station->sensors_count;
+         duty->noted_sensors++) {
+        struct names known = {""};
+        for (uint32_t s = 0; s < duty->known_sensors; s++)
+            (void)names_add(&known, slice_of_text(station->sensors[s]));
+        uplink_note(
+            &duty->link,
+            "warning: the sensor %s is new, so the station has learned nothing about it; if it is one of these, give it that name: %s",
+            station->sensors[duty->known_sensors + duty->noted_sensors], known.text);
+    }
 }
 
 enum status duty_read(struct station_duty *duty, const char *asset, const char *sensor, uint64_t time_us,
@@ -337,7 +339,7 @@ enum status duty_read(struct station_duty *duty, const char *asset, const char *
     if (!duty->is_live && state_file_is_full(duty->file)) TRY(duty_send_all(duty));
     const int fate =
         why == NULL ? credimus_station_read(duty->station, asset, sensor, time_us, value) : CREDIMUS_READING_LATE;
-    duty_note_new_sensor(duty);
+    duty_note_new_sensors(duty);
     if (fate == CREDIMUS_READING_TAKEN) {
         duty->first_us = num_min_u64(duty->first_us, duty_start_of(duty, time_us));
         duty->newest_us = num_max_u64(duty->newest_us, time_us);

@@ -28,7 +28,8 @@ struct station_duty {
     uint64_t rested_us; /* when it may look at the open questions again */
     /* Since when, by the monotonic clock, each of these tasks has been refused; 0 if it is not. */
     uint64_t sending_refused_us, learning_refused_us;
-    uint32_t known_sensors; /* those that it had at its start, until it has warned of a new one */
+    uint32_t known_sensors,
+        noted_sensors; /* those that it had at its start, and the later ones that it has warned of */
     bool has_uncommitted;
 };
 
