@@ -37,7 +37,7 @@ fuzz_targets = {
   'fuzz_header': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_genesis': {'sources': [], 'dependencies': [wire_dep, home_dep]},
   'fuzz_http_binary': {'sources': [], 'dependencies': [http_dep]},
-  'fuzz_http_json': {'sources': [], 'dependencies': [http_dep, import_dep]},
+  'fuzz_http_json': {'sources': [], 'dependencies': [http_dep, feeds_dep]},
   'fuzz_http_request': {'sources': [], 'dependencies': [hosts_dep, taxii_dep]},
   'fuzz_import_csv': {'sources': ['import_check.c'], 'dependencies': [import_dep]},
   'fuzz_import_json': {'sources': ['import_check.c'], 'dependencies': [import_dep]},
