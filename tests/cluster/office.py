@@ -68,7 +68,9 @@ def serve(folder: Path, name: str) -> None:
     desktop = context.ServiceManager.createInstanceWithContext("com.sun.star.frame.Desktop", context)
     try:
         how = PropertyValue(Name="FilterName", Value=FILTER), PropertyValue(Name="FilterOptions", Value=OPTIONS)
-        document = desktop.loadComponentFromURL((folder / name).as_uri(), "_blank", 0, how)
+        # With a window, the build without a GUI can crash in one of its timers.
+        hidden = PropertyValue(Name="Hidden", Value=True)
+        document = desktop.loadComponentFromURL((folder / name).as_uri(), "_blank", 0, (*how, hidden))
         print("open", flush=True)
         for line in sys.stdin:
             row, column, text = line.split()
