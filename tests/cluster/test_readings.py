@@ -215,6 +215,8 @@ def the_summary_counts_what_the_table_has(folder: Path) -> None:
     spare = write(folder, "spare.csv", ["time,wind", f"{minute(0)},1", f"{minute(1)},3"])
     counted = table("time,hid,hold", lambda at: f"{minute(at)},{at},7")
     assert "the sensors are heat, hum; " in backtest(folder, counted, spare, "--station", "a=h*")
+    assert "the sensors are flow, door; " in backtest(folder, table(), "--station", "a=*o*")
+    assert "the sensor is heat; " in backtest(folder, table(), "--sensors", "*at")
 
 
 def an_asset_that_is_far_worse_is_named(folder: Path) -> None:

@@ -26,10 +26,21 @@ bool datalog_guide_assigns(const struct datalog_guide *guide, enum datalog_role 
     return false;
 }
 
+bool datalog_is_named(struct column column, struct slice given) {
+    struct slice rest = given;
+    const bool has_star = scan_prefix(&rest, "*");
+    for (size_t at = 0; has_star && at < column.name.bytes; at++) {
+        const struct column end = {slice_of(column.name.data + at, column.name.bytes - at), 0};
+        if (column_is(end, rest) || column_is(end, scan_before(rest, "*"))) return true;
+    }
+    return column_is(column, given);
+}
+
 bool datalog_guide_chooses(struct datalog_guide *guide, struct slice name, struct column column) {
     bool is_chosen = guide->chosen_count == 0;
     for (struct datalog_rule *it = guide->chosen; it < guide->chosen + guide->chosen_count; it++) {
-        const bool is_named = column_is((struct column){name, 0}, it->column) || column_is(column, it->column);
+        const bool is_named =
+            datalog_is_named((struct column){name, 0}, it->column) || datalog_is_named(column, it->column);
         it->is_met |= is_named;
         is_chosen |= is_named;
     }
@@ -54,14 +65,8 @@ enum status datalog_guide_check(const struct datalog_guide *guide, bool is_live,
 
 /* Roles. */
 
-/* A star at the start stands for any text, and then one at the end may also stand for none. */
 static bool datalog_roles_is_named(const struct named_row *record, uint32_t i, struct slice name) {
-    const struct slice heading = record->columns[i].name, rest = slice_of(name.data + 1, name.bytes - 1);
-    for (size_t at = 0; at < heading.bytes && name.data[0] == '*'; at++) {
-        const struct column end = {slice_of(heading.data + at, heading.bytes - at), 0};
-        if (column_is(end, rest) || column_is(end, scan_before(rest, "*"))) return true;
-    }
-    return column_is(record->columns[i], name) || column_is((struct column){record->names[i], 0}, name);
+    return datalog_is_named(record->columns[i], name) || column_is((struct column){record->names[i], 0}, name);
 }
 
 static bool datalog_roles_is_mqtt(const struct named_row *record) {

@@ -124,7 +124,7 @@ static void trial_add_column(struct trial_run *run, uint32_t column) {
 }
 
 static bool trial_names_sensor(struct slice name, const struct datalog_sensor *sensor) {
-    return column_is((struct column){slice_of_text(sensor->name), sensor->column.number}, name);
+    return datalog_is_named((struct column){slice_of_text(sensor->name), sensor->column.number}, name);
 }
 
 /* Its sensors keep the order of the file, as they would at a real station. */
