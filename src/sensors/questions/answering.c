@@ -69,11 +69,8 @@ enum status answering_each_due(struct importer *importer, const char *topic, boo
     char path[ANSWERING_PATH_BYTES], cursor[64] = "";
     do {
         struct reply reply;
-        (void)snprintf(path, sizeof path, "/v1/topics/%s/due%s%s%s", topic, is_all ? "?all=true" : "",
-                       cursor[0] == '\0' ? ""
-                       : is_all          ? "&cursor="
-                                         : "?cursor=",
-                       cursor);
+        (void)snprintf(path, sizeof path, "/v1/topics/%s/due?all=%s%s%s", topic, is_all ? "true" : "false",
+                       cursor[0] != '\0' ? "&cursor=" : "", cursor);
         TRY(importer_get(importer, path, &reply));
         const json_t *due = json_object_get(reply.json, "due");
         for (size_t i = 0; i < json_array_size(due); i++) visit(context, json_array_get(due, i));

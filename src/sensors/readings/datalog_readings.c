@@ -152,18 +152,17 @@ static enum status datalog_hand_over(struct datalog_file *file, const struct dat
 }
 
 /* A column that is not among --sensors may still tell assets apart. How it spells its numbers is of no concern. */
-static void datalog_note_unchosen(struct datalog_file *file, const struct datalog_row *row, uint32_t column,
+static void datalog_note_unchosen(const struct datalog_file *file, const struct datalog_row *row, uint32_t column,
                                   struct datalog_sensor *sensor) {
-    const bool had_thousands = file->has_thousands, had_decimal_commas = file->has_decimal_commas;
+    struct datalog_spelling own = {0};
     enum datalog_value kind;
     struct blame unused;
     double number;
-    if (datalog_take_value(file, row->record, column, &kind, &number, &unused) != STATUS_OK || kind == DATALOG_NUMBER)
+    if (datalog_take_value(file, &own, row->record, column, &kind, &number, &unused) != STATUS_OK ||
+        kind == DATALOG_NUMBER)
         sensor->numbers++;
     else if (kind == DATALOG_WORD)
         datalog_note_word(sensor, row, row->record->values[column]);
-    file->has_thousands = had_thousands;
-    file->has_decimal_commas = had_decimal_commas;
 }
 
 static enum status datalog_take_reading(struct datalog_file *file, const struct datalog_row *row, uint32_t column,
@@ -177,7 +176,7 @@ static enum status datalog_take_reading(struct datalog_file *file, const struct 
     if (!sensor->is_chosen && sensor->is_column && !sensor->is_time && sensor->numbers == 0)
         datalog_note_unchosen(file, row, column, sensor);
     if (!sensor->is_chosen || sensor->is_time) return STATUS_OK;
-    TRY(datalog_take_value(file, row->record, column, &kind, &number, ret_blame));
+    TRY(datalog_take_value(file, &file->spelling, row->record, column, &kind, &number, ret_blame));
     if (kind == DATALOG_MARKER) datalog_leave_out(file, row->record, datalog_no_value, written);
     if (kind == DATALOG_WORD) datalog_note_word(sensor, row, written);
     if (kind == DATALOG_WORD && (sensor->numbers > 0 || !sensor->is_column))

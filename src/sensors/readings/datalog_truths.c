@@ -81,7 +81,7 @@ static enum status datalog_take_cell(struct datalog_file *file, const struct nam
     if (log->dataset->truths.terms.limits_count == 0 && log->guide->missing_count == 0 &&
         (truth->truth = datalog_find_hypothesis(&log->hypotheses, cell.value)) >= 0)
         return STATUS_OK;
-    TRY(datalog_take_value(file, record, column, &kind, &truth->number, ret_blame));
+    TRY(datalog_take_value(file, &file->spelling, record, column, &kind, &truth->number, ret_blame));
     truth->truth = CREDIMUS_DATASET_NUMBER;
     if (kind == DATALOG_NUMBER && log->dataset->truths.terms.limits_count > 0 &&
         meant.data == record->values[column].data)

@@ -44,11 +44,12 @@ static bool datalog_read_plain(struct slice text, double *ret_number, bool *ret_
 }
 
 /* STATUS_NOT_A_NUMBER, or STATUS_BAD_VALUE for "1,234" where commas part the fields. */
-static enum status datalog_read_number(struct datalog_file *file, struct slice text, double *ret_number) {
+static enum status datalog_read_number(const struct datalog_file *file, struct datalog_spelling *spelling,
+                                       struct slice text, double *ret_number) {
     char plain[AMOUNT_BYTES_MAX + 1], *end;
     bool may_be_thousands;
     if (datalog_read_plain(text, ret_number, &may_be_thousands)) {
-        file->has_thousands |= may_be_thousands;
+        spelling->has_thousands |= may_be_thousands;
         return STATUS_OK;
     }
     if (!scan_begins(text, SCAN_DIGITS "+-.,\xe2")) return STATUS_NOT_A_NUMBER;
@@ -58,7 +59,7 @@ static enum status datalog_read_number(struct datalog_file *file, struct slice t
     if (status != STATUS_OK) return status == STATUS_BAD_VALUE ? status : STATUS_NOT_A_NUMBER;
     *ret_number = strtod(plain, &end);
     if (end == plain || *end != '\0' || strpbrk(plain, "xX") != NULL) return STATUS_NOT_A_NUMBER;
-    file->has_decimal_commas |= file->rows.has_decimal_comma && scan_has(text, ",") && !scan_has(text, ".");
+    spelling->has_decimal_commas |= file->rows.has_decimal_comma && scan_has(text, ",") && !scan_has(text, ".");
     return STATUS_OK;
 }
 
@@ -82,8 +83,9 @@ static enum datalog_value datalog_kind_of_word(struct slice text, double *ret_nu
                                                               : DATALOG_WORD;
 }
 
-enum status datalog_take_value(struct datalog_file *file, const struct named_row *record, uint32_t column,
-                               enum datalog_value *ret_kind, double *ret_number, struct blame *ret_blame) {
+enum status datalog_take_value(const struct datalog_file *file, struct datalog_spelling *spelling,
+                               const struct named_row *record, uint32_t column, enum datalog_value *ret_kind,
+                               double *ret_number, struct blame *ret_blame) {
     const struct datalog_guide *guide = file->log->guide;
     struct cell cell = {record->columns[column], COLUMN_VALUE, record->line, record->values[column]};
     *ret_kind = DATALOG_NOTHING;
@@ -91,20 +93,19 @@ enum status datalog_take_value(struct datalog_file *file, const struct named_row
     /* "--map 1=occupied" is about the truth, and not about a reading of 1. */
     const struct slice meant =
         guide->guide.maps.count > 0 ? guide_map(&guide->guide, cell.column, cell.value) : cell.value;
-    const bool had_thousands = file->has_thousands;
-    enum status status = datalog_read_number(file, meant, ret_number);
+    const bool had_thousands = spelling->has_thousands;
+    enum status status = datalog_read_number(file, spelling, meant, ret_number);
     if (status == STATUS_NOT_A_NUMBER && meant.data != cell.value.data &&
         datalog_kind_of_word(meant, ret_number) == DATALOG_WORD)
-        status = datalog_read_number(file, cell.value, ret_number);
+        status = datalog_read_number(file, spelling, cell.value, ret_number);
     else
         cell.value = meant;
     if (status == STATUS_BAD_VALUE)
         return advice_refuse(ret_blame, &cell, status,
                              "is ambiguous: write it without a thousands separator, and with a decimal point");
-    if (file->has_decimal_commas && file->has_thousands) {
+    if (spelling->has_decimal_commas && spelling->has_thousands) {
         /* A pipe goes on in the spelling that it had before. */
-        file->has_thousands = had_thousands;
-        file->has_decimal_commas = !had_thousands;
+        *spelling = (struct datalog_spelling){!had_thousands, had_thousands};
         return advice_refuse(
             ret_blame, &cell, STATUS_BAD_VALUE,
             "shows that this file has both decimal commas and numbers like 1.234: save it without thousands separators");

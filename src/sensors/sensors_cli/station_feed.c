@@ -239,20 +239,25 @@ static enum status station_feed_judge_past(struct station_feed *feed, const char
     return STATUS_OK;
 }
 
+/* A running station gets ticks. One that has had no reading yet hears that it is idle, and one that keeps a past hears nothing. */
+static void station_feed_tell_time(struct station_feed *feed, uint64_t *told_us) {
+    const struct datalog *log = &feed->options.log;
+    const bool is_idle = log->take == NULL;
+    if (is_idle && log->newest_us > 0) return;
+    if (is_idle && *told_us == 0) *told_us = log->now_us;
+    if (log->now_us - *told_us < (is_idle ? STATION_IDLE_MS : STATION_TICK_MS) * UINT64_C(1000)) return;
+    station_feed_put(feed, is_idle ? FEED_IDLE : FEED_TICK, *told_us = log->now_us);
+    station_feed_flush(feed);
+}
+
 static enum status station_feed_follow(struct station_feed *feed, struct input *rest) {
     struct datalog *log = &feed->options.log;
     bool is_cut = false, is_over = false;
     TRY(station_feed_take_lines(feed, rest, &is_cut));
-    for (uint64_t ticked_us = 0; !is_over;) {
+    for (uint64_t told_us = 0; !is_over;) {
         TRY(station_feed_judge_past(feed, rest->name));
         if (log->take == NULL && station_feed_is_recent(log)) TRY(station_feed_start(feed, rest->name, true));
-        const bool is_idle = log->take == NULL && log->newest_us == 0;
-        if (is_idle && ticked_us == 0) ticked_us = log->now_us;
-        if ((log->take != NULL || is_idle) &&
-            log->now_us - ticked_us >= (is_idle ? STATION_IDLE_MS : STATION_TICK_MS) * UINT64_C(1000)) {
-            station_feed_put(feed, is_idle ? FEED_IDLE : FEED_TICK, ticked_us = log->now_us);
-            station_feed_flush(feed);
-        }
+        station_feed_tell_time(feed, &told_us);
         left_outs_tell(&log->left_out, 10, log->importer->ports->note, log->importer->context);
         station_feed_judge_age(log, log->now_us);
         const enum status status = pipe_read(log->importer, rest, STATION_TICK_MS);

@@ -108,13 +108,13 @@ enum status duty_start(struct station_duty *duty, bool is_live, uint64_t now_us,
                        length_us = period_length_us(duty->link.period);
         duty->batch_us = last_us - last_us / length_us % duty->answer_every * length_us;
     }
-    duty->known_sensors = duty->station->sensors_count;
-    if (parts[0].bytes == 0 || !is_new) return STATUS_OK;
-    for (size_t i = 0; i < 2; i++)
+    const bool learns = parts[0].bytes > 0 && is_new;
+    for (size_t i = 0; i < 2 && learns; i++)
         if (credimus_station_load(duty->station, parts[i].data, parts[i].bytes, &fault) != 0)
             return uplink_fail(&duty->link, STATUS_BAD_VALUE, "--learn: %s", fault);
-    marks->until_us = 1;
     duty->known_sensors = duty->station->sensors_count;
+    if (!learns) return STATUS_OK;
+    marks->until_us = 1;
     return duty_blame(duty, state_file_commit(duty->file, true));
 }
 
