@@ -9,6 +9,7 @@
 #include "readings/datalog_file.h"
 #include "text/array.h"
 #include "text/plain.h"
+#include "text/scan.h"
 
 /* Names. */
 
@@ -86,6 +87,21 @@ static struct slice datalog_first_value(const struct named_row *record) {
     return slice_of_text("");
 }
 
+/* Some clocks begin a day with 24:00. Such a row lies a day after the middle of its neighbours: a + c = 2 (b - day), with a, c < b. */
+static enum status datalog_judge_midnight(struct datalog_file *file, const struct datalog_row *row,
+                                          struct blame *ret_blame) {
+    char room[DATALOG_JOINED_BYTES];
+    const uint64_t a = file->leapt_from_us, b = file->last_us, c = row->time_us;
+    if (c == b || file->log->now_us > 0) return STATUS_OK;
+    const bool leaps = c > b + DATALOG_DAY_US / 2 &&
+                       scan_has(datalog_roles_cell(&file->roles, row->record, DATALOG_TIME, room).value, "24:00");
+    file->leapt_from_us = leaps ? b : 0;
+    file->last_us = c;
+    if (a == 0 || a == c || c > b || a + c != 2 * (b - DATALOG_DAY_US)) return STATUS_OK;
+    return blame_line(ret_blame, row->record->line, STATUS_BAD_VALUE,
+                      "the 24:00 before this row seems to begin its day, but 24:00 ends one; replace it with 00:00");
+}
+
 /* STATUS_NOT_FOUND if the row is left out. What comes through a pipe without a time is from now, a microsecond after the row before.
  * An event is never left out, since that could hide a fault. */
 static enum status datalog_find_time(struct datalog_file *file, struct datalog_row *row, struct blame *ret_blame) {
@@ -106,7 +122,7 @@ static enum status datalog_find_time(struct datalog_file *file, struct datalog_r
     }
     if (status == STATUS_OK)
         fate = station_judge(truths_period(&file->log->dataset->truths), row->time_us, 0, &unused);
-    if (status == STATUS_OK && fate == CREDIMUS_READING_TAKEN) return STATUS_OK;
+    if (status == STATUS_OK && fate == CREDIMUS_READING_TAKEN) return datalog_judge_midnight(file, row, ret_blame);
     if (status != STATUS_OK && status != STATUS_EXPIRED && status != STATUS_NOT_FOUND) return status;
     if (status == STATUS_NOT_FOUND && datalog_first_value(record).bytes == 0) return status;
     const char *why = status == STATUS_NOT_FOUND ? "its row has no time" : credimus_reading_text(fate);

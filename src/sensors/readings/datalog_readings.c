@@ -16,7 +16,6 @@
 
 /* So many rows tell a counter from a sensor that happens to rise by 1. */
 enum { DATALOG_COUNTER_ROWS = 5 };
-#define DATALOG_DAY_US (UINT64_C(86400) * 1000000)
 
 static const char datalog_no_number[] = "it is no number; --map WORD=NUMBER gives a word a value",
                   datalog_no_value[] = "it says that there is no value";
