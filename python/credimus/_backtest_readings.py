@@ -80,8 +80,8 @@ class _Dataset:
     def _assets_of(self, frame: Frame) -> "array[int]":
         return frame.assets(self.asset or ("asset" if "asset" in frame.columns else None), self.assets)
 
-    def add_readings(self, name: str, frame: Frame, chosen: set[str] | None, truth: str) -> None:
-        """Of all its sensors, or of the chosen ones."""
+    def add_readings(self, name: str, frame: Frame, chosen: set[str] | None, keeps_all: bool, truth: str) -> None:
+        """Of all its sensors, or of the chosen ones. With `keeps_all`, counters and constants are among them."""
         times, assets = frame.times(self.time, "time"), self._assets_of(frame)
         others = {self.time, self.asset or "asset", truth, "answered_at"}
         for sensor in (it for it in frame.columns if it not in others):
@@ -90,7 +90,7 @@ class _Dataset:
                     frame.refuse_words(sensor, self.missing)
                 continue
             numbers = frame.numbers(sensor, self.missing)
-            if chosen is not None or is_evidence(numbers):
+            if keeps_all or is_evidence(numbers):
                 rows = interleaved(times, numbers, assets)
                 call(library.credimus_dataset_add_readings, self.handle, len(self.columns), address(rows), len(times))
                 self.columns.append((name, sensor))
@@ -124,17 +124,20 @@ class _Dataset:
             raise ValueError(f"{frame.place} has the assets {some(strangers)}, which no reading has")
         call(library.credimus_dataset_add_truths, self.handle, rows, len(rows) // _TRUTH.size)
 
-    def stations(self, given: Mapping[str, Iterable[str]] | None, frames: int) -> dict[str, list[int]]:
+    def stations(self, wanted: dict[str, set[str]] | None, frames: int) -> dict[str, list[int]]:
         """The columns of each."""
-        if given is None:
+        if wanted is None:
             stations: dict[str, list[int]] = {}
             for column, (frame, sensor) in enumerate(self.columns):
                 stations.setdefault(frame if frames > 1 else sensor, []).append(column)
             return stations
-        wanted = {text_of(name): {own} if isinstance(own, str) else set(own) for name, own in given.items()}
         if lacking := set().union(*wanted.values()) - {sensor for _, sensor in self.columns}:
             raise ValueError(f"stations: there is no sensor {some(sorted(lacking))}")
         return {name: [i for i, (_, it) in enumerate(self.columns) if it in own] for name, own in wanted.items()}
+
+
+def _sensors_by_station(given: Mapping[str, Iterable[str]]) -> dict[str, set[str]]:
+    return {text_of(name): {own} if isinstance(own, str) else set(own) for name, own in given.items()}
 
 
 def _frames_of(readings: Any) -> dict[str, Frame]:
@@ -239,14 +242,17 @@ def backtest_readings(
     trial.answer_after_us = whole_seconds("answer_after", answer_after or 0) * 1_000_000
     trial.since_us = 0 if since is None else microseconds(since)
     trial.liars, trial.is_ambush, trial.compares = whole("liars", liars), bool(ambush), bool(compare)
-    chosen, dataset = None if sensors is None else set(sensors), _Dataset(terms, time, asset, missing)
+    wanted = None if stations is None else _sensors_by_station(stations)
+    named = None if sensors is None else set(sensors)
+    chosen = set().union(*wanted.values()) if named is None and wanted else named
+    dataset = _Dataset(terms, time, asset, missing)
     try:
         for name, frame in frames.items():
-            dataset.add_readings(name, frame, chosen, truth)
-        if lacking := (chosen or set()) - {sensor for _, sensor in dataset.columns}:
+            dataset.add_readings(name, frame, chosen, named is not None, truth)
+        if lacking := (named or set()) - {sensor for _, sensor in dataset.columns}:
             raise ValueError(f"sensors: there is no column {some(sorted(lacking))}")
         for frame in sources:
             dataset.add_truths(frame, truth, names)
-        return _run(dataset, trial, names, dataset.stations(stations, len(frames)))
+        return _run(dataset, trial, names, dataset.stations(wanted, len(frames)))
     finally:
         library.credimus_dataset_close(dataset.handle)
