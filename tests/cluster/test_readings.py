@@ -220,6 +220,9 @@ def the_summary_counts_what_the_table_has(folder: Path) -> None:
     assert "the sensors are heat, hum; " in backtest(folder, counted, spare, "--station", "a=h*")
     assert "the sensors are flow, door; " in backtest(folder, table(), "--station", "a=*o*")
     assert "the sensor is heat; " in backtest(folder, table(), "--sensors", "*at")
+    twins = table("time,heat.1,pump1", lambda at: f"{minute(at)},{at % 3},{at % 5}")
+    assert "the sensors are pump1, heat, " in backtest(folder, twins, "--column", "ignore=*.1")
+    assert "the sensors are heat.1, heat; " in backtest(folder, twins, "--sensors", "heat*")
 
 
 def an_asset_that_is_far_worse_is_named(folder: Path) -> None:

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/check.h"
 #include "reader/evidence/evidence_row.h"
@@ -27,11 +28,12 @@ bool datalog_guide_assigns(const struct datalog_guide *guide, enum datalog_role 
 }
 
 bool datalog_is_named(struct column column, struct slice given) {
-    struct slice rest = given;
-    const bool has_star = scan_prefix(&rest, "*");
-    for (size_t at = 0; has_star && at < column.name.bytes; at++) {
-        const struct column end = {slice_of(column.name.data + at, column.name.bytes - at), 0};
-        if (column_is(end, rest) || column_is(end, scan_before(rest, "*"))) return true;
+    const struct slice name = column.name;
+    struct slice part = given;
+    const bool is_open_before = scan_prefix(&part, "*"), is_open_after = scan_suffix(&part, "*");
+    for (size_t at = 0; (is_open_before || is_open_after) && part.bytes > 0 && at + part.bytes <= name.bytes; at++) {
+        const bool fits = (is_open_before || at == 0) && (is_open_after || at + part.bytes == name.bytes);
+        if (fits && strncasecmp((const char *)name.data + at, (const char *)part.data, part.bytes) == 0) return true;
     }
     return column_is(column, given);
 }

@@ -44,7 +44,7 @@ struct datalog_guide {
 /* As it is typed. False if it is malformed or one too many. */
 bool datalog_guide_add_column(struct datalog_guide *guide, const char *text);
 bool datalog_guide_assigns(const struct datalog_guide *guide, enum datalog_role role);
-/* As column_is, but a star at the start stands for any text, and then one at the end may also stand for none. */
+/* As column_is, but a star at either end stands for any text, or none. */
 bool datalog_is_named(struct column column, struct slice given);
 /* Whether --sensors admits one with this name, or this column's. */
 bool datalog_guide_chooses(struct datalog_guide *guide, struct slice name, struct column column);
