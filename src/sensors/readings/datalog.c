@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "learning/station.h"
 #include "readings/datalog_file.h"
 #include "text/array.h"
@@ -87,19 +88,29 @@ static struct slice datalog_first_value(const struct named_row *record) {
     return slice_of_text("");
 }
 
-/* Some clocks begin a day with 24:00. Such a row lies a day after the middle of its neighbours: a + c = 2 (b - day), with a, c < b. */
+static bool datalog_is_just_before(uint64_t first_us, uint64_t second_us) {
+    return first_us < second_us && second_us - first_us < DATALOG_DAY_US / 2;
+}
+
+/* Some clocks begin a day with 24:00. The rows around such a one are then on both sides of the midnight before. */
 static enum status datalog_judge_midnight(struct datalog_file *file, const struct datalog_row *row,
                                           struct blame *ret_blame) {
     char room[DATALOG_JOINED_BYTES];
-    const uint64_t a = file->leapt_from_us, b = file->last_us, c = row->time_us;
-    if (c == b || file->log->now_us > 0) return STATUS_OK;
-    const bool leaps = c > b + DATALOG_DAY_US / 2 &&
-                       scan_has(datalog_roles_cell(&file->roles, row->record, DATALOG_TIME, room).value, "24:00");
-    file->leapt_from_us = leaps ? b : 0;
-    file->last_us = c;
-    if (a == 0 || a == c || c > b || a + c != 2 * (b - DATALOG_DAY_US)) return STATUS_OK;
-    return blame_line(ret_blame, row->record->line, STATUS_BAD_VALUE,
-                      "the 24:00 before this row seems to begin its day, but 24:00 ends one; replace it with 00:00");
+    const uint64_t before = file->leapt_from_us, midnight = file->last_us - DATALOG_DAY_US, after = row->time_us;
+    if (after == file->last_us || file->log->take != NULL) return STATUS_OK;
+    file->leapt_from_us = 0;
+    if (after > file->last_us + DATALOG_DAY_US / 2) {
+        const struct slice time = datalog_roles_cell(&file->roles, row->record, DATALOG_TIME, room).value;
+        if (scan_has(time, "24:00") && !scan_has(time, ":24:00"))
+            file->leapt_from_us = file->last_us > 0 ? file->last_us : after - DATALOG_DAY_US - 1;
+    }
+    file->last_us = after;
+    if (before == 0 || !datalog_is_just_before(num_min_u64(before, after), midnight) ||
+        !datalog_is_just_before(midnight, num_max_u64(before, after)))
+        return STATUS_OK;
+    return blame_line(
+        ret_blame, row->record->line, STATUS_CONFLICT,
+        "the 24:00 before this row seems to begin its day. If so, replace it with 00:00; if it ends the day, sort the rows by time");
 }
 
 /* STATUS_NOT_FOUND if the row is left out. What comes through a pipe without a time is from now, a microsecond after the row before.
