@@ -132,7 +132,10 @@ class _Dataset:
                 stations.setdefault(frame if frames > 1 else sensor, []).append(column)
             return stations
         if lacking := set().union(*wanted.values()) - {sensor for _, sensor in self.columns}:
-            raise ValueError(f"stations: there is no sensor {some(sorted(lacking))}")
+            raise ValueError(
+                f"stations: there is no sensor {some(sorted(lacking))}; "
+                "sensors= keeps one that never changes, or counts the rows"
+            )
         return {name: [i for i, (_, it) in enumerate(self.columns) if it in own] for name, own in wanted.items()}
 
 

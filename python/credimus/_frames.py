@@ -71,7 +71,7 @@ class Frame:
         """A column that is no sensor, and has several words and no number, may tell assets apart."""
         if getattr(getattr(self.columns[name], "dtype", None), "kind", "") in set("biufM"):
             return
-        cells = [it for it in self.cells(name, "asset") if not is_missing(it) and it not in missing]
+        cells = [it for it in self.cells(name, "asset") if not is_missing(it) and it not in missing and it != "nan"]
         if all(isinstance(it, str) for it in cells) and len(set(cells)) > 1 and not any(map(_is_numeral, set(cells))):
             raise ValueError(
                 f"{self.place}[{name!r}] has words such as {cells[0]!r}, which may tell assets apart; "

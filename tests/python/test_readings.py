@@ -89,6 +89,7 @@ def a_fleet_in_one_frame() -> None:
     assert list(run(frame.assign(note=frame["asset"]), sensors="ab").reputations) == [*"ab"]
     one = frame[frame["asset"] == "p0"].drop(columns="asset")
     assert list(run(one.assign(c=["unavailable", *map(str, one["c"][1:])]), sensors="ab").reputations) == [*"ab"]
+    assert list(run(one.assign(note=["nan", *["ok"] * (len(one) - 1)]), sensors="ab").reputations) == [*"ab"]
     assert list(run(one.assign(site="north"), stations={"both": ["a", "b"]}).reputations) == ["both"]
     refuses("truth=", lambda: run(frame.drop(columns="truth")))
     refuses("no column 'e'", lambda: run(frame, sensors="abe"))
