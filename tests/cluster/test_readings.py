@@ -225,6 +225,18 @@ def the_summary_counts_what_the_table_has(folder: Path) -> None:
     assert "the sensors are heat.1, heat; " in backtest(folder, twins, "--sensors", "heat*")
 
 
+def a_level_of_the_topic_names_the_asset_as_the_manual_says(folder: Path) -> None:
+    manual = Path(__file__).resolve().parents[2] / "packaging" / "man" / "credimus-station.in"
+    (option,) = set(re.findall(r"asset=topic\S+", manual.read_text()))
+    lines = [
+        f"plant/p{at % 2}/heat " + json.dumps({"time": minute(at // 2), "v": at % 7, "truth": TRUTHS[at]})
+        for at in range(200)
+    ]
+    options = "--period", "1m", "--column", option, "-o", "out.csv"
+    command(folder, "backtest", "--readings", write(folder, "messages.txt", lines), *options)
+    assert all(f"p{pump}/{minute(9)}," in (folder / "out.csv").read_text() for pump in (0, 1))
+
+
 def an_asset_that_is_far_worse_is_named(folder: Path) -> None:
     """The sensors of one pump in thirty see nothing of its wear. Its name is a formula."""
     lines = ["time,asset,truth," + ",".join(SENSORS)]
@@ -277,6 +289,7 @@ def main() -> None:
         every_spelling_gives_the_same_verdicts,
         what_is_ambiguous_is_refused_with_its_option,
         the_summary_counts_what_the_table_has,
+        a_level_of_the_topic_names_the_asset_as_the_manual_says,
         an_asset_that_is_far_worse_is_named,
     )
     for case in [public_files_need_only_options] if "public" in sys.argv else own:
