@@ -20,7 +20,9 @@ enum { NAT_BYTES = 16 };
 #define SECOND_TITLE "Is 203.0.113.9 part of it?"
 #define THIRD_TITLE  "Is 198.51.100.77 its control server?"
 #define NUMBER_TITLE "How warm is it in the server room?"
-#define FORGED       "forged.cert"
+/* With the default cap, five against one just reach the margin, and miss it once a slow member has lost any weight. */
+#define POOL_CAP "2.8"
+#define FORGED   "forged.cert"
 
 /* The honest members' evidence in nats, by place; the liars' entries are unused. */
 static const char *const seen_by_all[DEMO_MEMBERS] = {NULL, NULL, "9.1", "8.6", "9.4", "8.9", "9.6", "8.8"};
@@ -48,8 +50,8 @@ static int ask_whole(struct demo *demo, json_t *body) {
 }
 
 static int story_ask_pool(struct demo *demo, const char *title) {
-    return ask_whole(demo,
-                     json_pack("{s:s, s:s, s:[s, s]}", "title", title, "mode", "pool", "hypotheses", "yes", "no"));
+    return ask_whole(demo, json_pack("{s:s, s:s, s:[s, s], s:s}", "title", title, "mode", "pool", "hypotheses", "yes",
+                                     "no", "cap", POOL_CAP));
 }
 
 static json_t *story_words_of(const struct demo *demo, const char *observation, const char *llr) {
