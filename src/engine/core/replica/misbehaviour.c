@@ -57,6 +57,18 @@ enum status replica_check_proof_epoch(const struct replica *r, struct slice byte
     return vote.epoch > r->roster.epoch ? STATUS_WRONG_EPOCH : STATUS_OK;
 }
 
+static void misbehaviour_send(struct replica *r, uint32_t to, struct slice bytes) {
+    r->out->type = FRAME_PROOF;
+    r->out->proof = bytes;
+    replica_send_frame(r, to, r->out);
+}
+
+void replica_send_proofs(struct replica *r, uint32_t to) {
+    for (const struct peer_state *peer = r->peers; peer < r->peers + r->members; peer++)
+        for (uint32_t i = 0; i < peer->proofs; i++)
+            if (!peer->proof[i].in_chain) misbehaviour_send(r, to, peer->proof[i].bytes);
+}
+
 enum status replica_take_proof(struct replica *r, struct slice bytes, bool forward) {
     struct proof proof;
     struct hash hash;
@@ -74,10 +86,7 @@ enum status replica_take_proof(struct replica *r, struct slice bytes, bool forwa
     if (r->restoring) return STATUS_OK;
     r->ports.storage.persist_proof(r->ports.storage.context, proof.member, bytes);
     replica_event(r, &(struct replica_event){.kind = EVENT_MISBEHAVIOUR, .member = proof.member, .seq = proof.at});
-    if (!forward) return STATUS_OK;
-    r->out->type = FRAME_PROOF;
-    r->out->proof = bytes;
-    replica_send_frame(r, REPLICA_EVERYONE, r->out);
+    if (forward) misbehaviour_send(r, REPLICA_EVERYONE, bytes);
     return STATUS_OK;
 }
 

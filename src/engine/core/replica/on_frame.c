@@ -41,6 +41,8 @@ static enum status frame_on_hello(struct replica *r, uint32_t from, const struct
     if (!replica_may_reply(r, from)) return STATUS_OK;
     replica_ack_to(r, from);
     replica_send_attestation(r, from);
+    /* A peer that is ahead may have removed the offender, and would hold the unknown member against us. */
+    if (frame->hello.height <= machine_height(r->machine)) replica_send_proofs(r, from);
     return STATUS_OK;
 }
 

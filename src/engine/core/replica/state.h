@@ -787,6 +787,8 @@ void replica_send_signature(struct replica *r, uint32_t to, const struct checkpo
 
 /* misbehaviour.c */
 size_t replica_proofs_bytes(uint32_t members);
+/* Sends those that are in no final block. Their broadcast may have been lost, and an idle group never lets their holder lead. */
+void replica_send_proofs(struct replica *r, uint32_t to);
 /* Whether the proof is stored but not in any final block. */
 bool replica_proof_waits(struct replica *r, struct slice bytes);
 /* Whether this proof of a block is an external engine's report (wire/report.h). */

@@ -187,6 +187,35 @@ static void proof_that_proves_nothing_then_refused(void **state) {
     cluster_free(cluster);
 }
 
+static bool carries_nothing(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    (void)context, (void)from, (void)to, (void)frame;
+    return false;
+}
+
+/* The group is idle, so the one who saw the fork would wait for ever to lead a view. */
+static void sole_witness_of_a_fork_is_cut_off_then_it_tells_when_it_is_back(void **state) {
+    (void)state;
+    static struct forged a, b;
+    for (uint32_t witness = 0; witness < 3; witness++) {
+        struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+        struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+        cluster->lies = true;
+        fork_of(cluster, question, &a, &b);
+        for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_inject(cluster, m, m == 3 ? 0 : 3, &a.frame);
+        cluster_settle(cluster, 10000000);
+        cluster->carries = carries_nothing;
+        cluster_inject(cluster, witness, 3, &b.frame);
+        cluster_run(cluster, 20000);
+        cluster_crash(cluster, witness);
+        cluster->carries = NULL;
+        assert_false(cluster_lane(cluster, (witness + 1) % 3, 3).sealed);
+        cluster_start(cluster, witness, MEMORY_WHOLE);
+        cluster_run(cluster, 10000000);
+        for (uint32_t m = 0; m < 3; m++) assert_true(cluster_lane(cluster, m, 3).sealed);
+        cluster_free(cluster);
+    }
+}
+
 static uint32_t flipped_proofs;
 
 /* One bit turns member 0 into the vacant place 4, whose proofs are dropped unread. */
@@ -252,6 +281,7 @@ int main(void) {
         cmocka_unit_test(two_votes_in_a_view_then_a_proof_in_a_block),
         cmocka_unit_test(many_vote_proofs_then_a_fork_still_seals),
         cmocka_unit_test(own_lane_forked_then_submissions_refused_and_nothing_stops),
+        cmocka_unit_test(sole_witness_of_a_fork_is_cut_off_then_it_tells_when_it_is_back),
         cmocka_unit_test(proof_that_proves_nothing_then_refused),
         cmocka_unit_test(any_bit_of_a_stored_proof_flipped_then_noticed),
     };
