@@ -151,7 +151,7 @@ def every_spelling_gives_the_same_verdicts(folder: Path) -> None:
 
 def what_is_ambiguous_is_refused_with_its_option(folder: Path) -> None:
     pumps = ["time,pump,heat", *(f"{minute(at // 2 + at % 2 / 10)},p{at % 2},{at % 7}" for at in range(20))]
-    hours = ["time,heat", "2026-03-01 20:00,1", "2026-03-02 24:00,3", "2026-03-02 01:00,2"]
+    hours = ["time,heat", "2026-03-01 12:00,1", "2026-03-02 24:00,3", "2026-03-02 01:00,2"]
     flags = [line.replace("worn", "1").replace("sound", "0") for line in ANSWERS]
     for lines, options, answers, words in [
         (table(time=lambda at: minute(at, "%d/%m/%Y %H:%M")), (), ANSWERS, "--dates dmy"),

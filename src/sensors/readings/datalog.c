@@ -89,7 +89,7 @@ static struct slice datalog_first_value(const struct named_row *record) {
 }
 
 static bool datalog_is_just_before(uint64_t first_us, uint64_t second_us) {
-    return first_us < second_us && second_us - first_us < DATALOG_DAY_US / 2;
+    return first_us < second_us && second_us - first_us <= DATALOG_DAY_US / 2;
 }
 
 /* Some clocks begin a day with 24:00. The rows around such a one are then on both sides of the midnight before. */
