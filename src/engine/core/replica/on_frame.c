@@ -41,8 +41,7 @@ static enum status frame_on_hello(struct replica *r, uint32_t from, const struct
     if (!replica_may_reply(r, from)) return STATUS_OK;
     replica_ack_to(r, from);
     replica_send_attestation(r, from);
-    /* A peer that is ahead may have removed the offender, and would hold the unknown member against us. */
-    if (frame->hello.height <= machine_height(r->machine)) replica_send_proofs(r, from);
+    replica_send_proofs(r, from);
     return STATUS_OK;
 }
 
@@ -137,9 +136,11 @@ static enum status frame_on_recover(struct replica *r, uint32_t from, const stru
 }
 
 static enum status frame_on_proof(struct replica *r, uint32_t from, const struct frame *frame) {
-    (void)from;
     if (!proof_fits(frame->proof, r->roster.rules)) return STATUS_WRONG_EPOCH;
-    return replica_take_proof(r, frame->proof, true);
+    const enum status status = replica_take_proof(r, frame->proof, true);
+    /* A sender that is behind may not know that the offender has been removed. */
+    const bool is_behind = r->known[from].height < machine_height(r->machine);
+    return status == STATUS_UNKNOWN_MEMBER && is_behind ? STATUS_STALE : status;
 }
 
 static enum status frame_on_fetch_handover(struct replica *r, uint32_t from, const struct frame *frame) {

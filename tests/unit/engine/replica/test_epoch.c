@@ -573,6 +573,27 @@ static void member_removed_then_the_others_go_on_without_it(void **state) {
     cluster_free(cluster);
 }
 
+static void proof_against_a_removed_member_comes_from_one_that_is_behind_then_no_fault(void **state) {
+    (void)state;
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
+    uint8_t votes[2][VOTE_BYTES_MAX], bytes[1024];
+    struct writer halves[2], proof = writer_of(bytes, sizeof bytes);
+    for (uint8_t i = 0; i < 2; i++) {
+        struct vote vote = {.view = 9, .kind = VOTE_NOTARIZE, .member = 4, .block.bytes = {i + 1}};
+        vote_sign(&vote, &cluster->chain, cluster->nodes[4].secret);
+        halves[i] = writer_of(votes[i], sizeof votes[i]);
+        vote_put(&halves[i], &vote);
+    }
+    proof_put(&proof, PROOF_VOTE, writer_slice(&halves[0]), writer_slice(&halves[1]));
+    agree_on(cluster, epoch_test_remove_of(4), 4);
+    cluster_inject(cluster, 0, 1,
+                   &(struct frame){.type = FRAME_HELLO, .hello = {.chain = cluster->chain, .member = 1}});
+    const uint64_t refused = cluster->nodes[0].events[EVENT_PEER_REFUSED];
+    cluster_inject(cluster, 0, 1, &(struct frame){.type = FRAME_PROOF, .proof = writer_slice(&proof)});
+    assert_int_equal(cluster->nodes[0].events[EVENT_PEER_REFUSED], refused);
+    cluster_free(cluster);
+}
+
 /* A member of five is dead for good: the four others are a quorum, and are all there are afterwards. */
 static void dead_member_removed_then_the_rest_can_bear_a_loss_again(void **state) {
     (void)state;
@@ -745,6 +766,7 @@ int main(void) {
         cmocka_unit_test(key_replaced_twice_without_a_restart_then_it_goes_on),
         cmocka_unit_test(third_key_is_withdrawn_then_it_signs_nothing),
         cmocka_unit_test(member_removed_then_the_others_go_on_without_it),
+        cmocka_unit_test(proof_against_a_removed_member_comes_from_one_that_is_behind_then_no_fault),
         cmocka_unit_test(removed_member_does_not_know_yet_then_nobody_keeps_greeting_it),
         cmocka_unit_test(dead_member_removed_then_the_rest_can_bear_a_loss_again),
         cmocka_unit_test(member_added_then_it_catches_up_and_takes_part),

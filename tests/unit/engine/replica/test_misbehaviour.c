@@ -192,26 +192,27 @@ static bool carries_nothing(void *context, uint32_t from, uint32_t to, const str
     return false;
 }
 
-/* The group is idle, so the one who saw the fork would wait for ever to lead a view. */
-static void sole_witness_of_a_fork_is_cut_off_then_it_tells_when_it_is_back(void **state) {
+/* The group falls idle, so the witness would wait for ever to lead a view. */
+static void sole_witness_is_cut_off_then_it_tells_when_it_is_back(void **state) {
     (void)state;
-    static struct forged a, b;
-    for (uint32_t witness = 0; witness < 3; witness++) {
+    for (uint32_t run = 0; run < 12; run++) {
+        const uint32_t witness = run % 3, other = (witness + 1) % 3, missed_blocks = run / 3;
         struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
-        struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+        const struct frame a = vote_of(cluster, 3, 9, VOTE_NOTARIZE, 1), b = vote_of(cluster, 3, 9, VOTE_NOTARIZE, 2);
         cluster->lies = true;
-        fork_of(cluster, question, &a, &b);
-        for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_inject(cluster, m, m == 3 ? 0 : 3, &a.frame);
-        cluster_settle(cluster, 10000000);
+        cluster_run(cluster, 3000000);
         cluster->carries = carries_nothing;
-        cluster_inject(cluster, witness, 3, &b.frame);
+        cluster_inject(cluster, witness, 3, &a);
+        cluster_inject(cluster, witness, 3, &b);
         cluster_run(cluster, 20000);
         cluster_crash(cluster, witness);
         cluster->carries = NULL;
-        assert_false(cluster_lane(cluster, (witness + 1) % 3, 3).sealed);
+        for (uint32_t i = 0; i < missed_blocks; i++) (void)cluster_ask(cluster, other, MODE_POOL, 1000);
+        cluster_run(cluster, 10000000);
+        assert_int_equal(cluster->nodes[other].events[EVENT_MISBEHAVIOUR], 0);
         cluster_start(cluster, witness, MEMORY_WHOLE);
         cluster_run(cluster, 10000000);
-        for (uint32_t m = 0; m < 3; m++) assert_true(cluster_lane(cluster, m, 3).sealed);
+        assert_true(cluster->nodes[other].events[EVENT_MISBEHAVIOUR] > 0);
         cluster_free(cluster);
     }
 }
@@ -281,7 +282,7 @@ int main(void) {
         cmocka_unit_test(two_votes_in_a_view_then_a_proof_in_a_block),
         cmocka_unit_test(many_vote_proofs_then_a_fork_still_seals),
         cmocka_unit_test(own_lane_forked_then_submissions_refused_and_nothing_stops),
-        cmocka_unit_test(sole_witness_of_a_fork_is_cut_off_then_it_tells_when_it_is_back),
+        cmocka_unit_test(sole_witness_is_cut_off_then_it_tells_when_it_is_back),
         cmocka_unit_test(proof_that_proves_nothing_then_refused),
         cmocka_unit_test(any_bit_of_a_stored_proof_flipped_then_noticed),
     };
