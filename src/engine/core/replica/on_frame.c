@@ -41,7 +41,8 @@ static enum status frame_on_hello(struct replica *r, uint32_t from, const struct
     if (!replica_may_reply(r, from)) return STATUS_OK;
     replica_ack_to(r, from);
     replica_send_attestation(r, from);
-    replica_send_proofs(r, from);
+    /* A release without rules 14 would hold a proof against a removed member against us. */
+    if (r->roster.rules >= 14) replica_send_proofs(r, from);
     return STATUS_OK;
 }
 
