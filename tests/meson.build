@@ -1,6 +1,6 @@
-# No test is judged by the time it takes: the limit is there to end one that hangs. It is the same for all, ten times what the longest needs on
-# a slow machine: 20 minutes (40 times Meson's 30 s), and ten times that for long forms and under tools that slow everything down.
-add_test_setup('plain', timeout_multiplier: 40, is_default: true, exclude_suites: ['cometbft'])
+# No test is judged by the time it takes: the limit is there to end one that hangs. It is the same for all, and far above what the longest needs
+# on a crowded machine: 40 minutes (80 times Meson's 30 s), and five times that for long forms and under tools that slow everything down.
+add_test_setup('plain', timeout_multiplier: 80, is_default: true, exclude_suites: ['cometbft'])
 add_test_setup('long', timeout_multiplier: 400)
 
 # Suites decide the tier (scripts/run-tests): `make check` leaves out 'slow', and 'cluster' unless a test is also in 'main'.

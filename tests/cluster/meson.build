@@ -5,7 +5,7 @@ cluster_environment = environment({'CREDIMUS': credimus.full_path(), 'OWN_NETWOR
 # `make check` runs these, the main job; all others that start members wait for `make check-all`.
 main_job = ['backup', 'first_steps', 'follow', 'kill', 'report', 'setup', 'net firewall']
 # The longest start first, so that none runs alone at the end. Before them come those that would have to empty the queue.
-longest = ['demo', 'days', 'feed_order', 'lab', 'lifts', 'promise', 'public_lists', 'recovery', 'retention', 'rot', 'rounds', 'setup']
+longest = ['days', 'feed_order', 'lab', 'lifts', 'promise', 'public_lists', 'recovery', 'retention', 'rot', 'rounds', 'setup']
 # These wait much for the disk without testing it, so their files are in memory if that has 4 GB free and may hold programs.
 in_memory = ['blocking', 'days', 'deltas', 'feed_order', 'follow_chance', 'follow_obeys', 'follow_own', 'index', 'lifts', 'mistakes',
   'promise', 'public_lists', 'recovery', 'resolvers', 'retention', 'rounds', 'rule_lists', 'sealed', 'status']
@@ -79,7 +79,6 @@ foreach name, arguments : {
   'damage': [],
   'days': [],
   'deltas': [],
-  'demo': [],
   'disk': [],
   'epochs': [],
   'ended': [],
@@ -232,6 +231,11 @@ net_environment = environment({'CREDIMUS': credimus.full_path(), 'CREDIMUS_NEXT'
 foreach name : ['allow', 'split', 'quarter', 'flap', 'process', 'clock', 'upgrade', 'members', 'founding', 'jury', 'reach', 'firewall', 'spares', 'bouncers', 'seen', 'cleartext']
   test('cluster net ' + name, python, args: files('test_net_' + name + '.py'), env: net_environment,
     suite: ['cluster', 'net'] + ('net ' + name in main_job ? ['main'] : []), depends: [credimus, credimus_next])
+endforeach
+
+foreach part : ['short', 'whole', 'web', 'signals', 'unprivileged']
+  test('cluster demo ' + part, python, args: [files('test_demo.py'), part], env: cluster_environment, suite: 'cluster',
+    depends: credimus, priority: 1)
 endforeach
 
 foreach part : ['typed', 'health', 'moved']

@@ -1,5 +1,8 @@
 """The demo tells of real sensors, small lies and the proof of a report in under 90 lines, and its whole story with --all. It leaves neither a process nor a directory: not when all
-is well, not when a member dies, not when it is interrupted."""
+is well, not when a member dies, not when it is interrupted.
+
+usage: test_demo.py short|whole|web|signals|unprivileged
+"""
 import atexit
 import csv
 import glob
@@ -15,13 +18,14 @@ import urllib.request
 from pathlib import Path
 
 import skips
-from cluster import WATCHDOG_S, Cluster
+from cluster import WATCHDOG_S, Cluster, free_base_port
 
 BINARY = os.path.abspath(os.environ.get("CREDIMUS") or "build/credimus")
 SECONDS = 500  # a watchdog against hanging
 LINES_MAX, COLUMNS_MAX = 89, 100
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples" / "models"
 NEXT = "What to try next"
+RUNNING = "FALSE ALARMS"  # printed once the members and their stations run
 
 
 def children_of(process):
@@ -43,7 +47,9 @@ class Demo:
 
     def __init__(self, *options, under=()):
         self.folder = tempfile.mkdtemp(prefix="credimus-test-demo-")
-        self.process = subprocess.Popen([*under, BINARY, "demo", *options], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+        # The parts run side by side, so only the plain demo chooses its own ports.
+        ports = ("--base-port", str(free_base_port(9))) if options else ()
+        self.process = subprocess.Popen([*under, BINARY, "demo", *options, *ports], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                         text=True, env={**os.environ, "TMPDIR": self.folder})
         self.said = ""
         self.started = []
@@ -173,10 +179,10 @@ def check_firewall(said):
 
 def check_interrupted():
     """While the group starts, and while it runs. With --all, the demo can't end before the signal comes."""
-    for words, number in (("1. Stations learn", signal.SIGTERM), ("6. The group draws", signal.SIGINT)):
+    for words, number in (("1. Stations learn", signal.SIGTERM), (RUNNING, signal.SIGINT)):
         demo = Demo("--all")
         demo.read_until(words)
-        if "draws" in words:
+        if words == RUNNING:
             demo.note_members()
         demo.process.send_signal(number)
         assert "interrupted; nothing is left" in demo.end(128 + number)
@@ -195,7 +201,7 @@ def check_interrupted_while_a_command_waits():
 def check_killed():
     """The kernel ends the members, the stopped ones too. The directory stays: nobody is left to remove it."""
     demo = Demo("--all")
-    demo.read_until("6. The group draws")
+    demo.read_until(RUNNING)
     demo.pause_two()
     demo.process.kill()
     demo.process.communicate(timeout=SECONDS)
@@ -205,7 +211,7 @@ def check_killed():
 
 def check_member_lost():
     demo = Demo("--all")
-    demo.read_until("ads.example")
+    demo.read_until(RUNNING)
     os.kill(demo.note_members()[4], signal.SIGKILL)
     said = demo.end(1)
     # Whether its end is noticed, or that it does not answer, is a matter of when.
@@ -286,8 +292,9 @@ def check_without_namespace():
 
 
 def main():
-    for check in (check_short_story, check_interrupted, check_interrupted_while_a_command_waits, check_killed, check_member_lost,
-                  check_whole_story_kept, check_web, check_without_namespace):
+    parts = {"short": [check_short_story], "whole": [check_whole_story_kept], "web": [check_web], "unprivileged": [check_without_namespace],
+             "signals": [check_interrupted, check_interrupted_while_a_command_waits, check_killed, check_member_lost]}
+    for check in parts[sys.argv[1]]:
         began = time.monotonic()
         check()
         print(f"{check.__name__}: as it should be, {time.monotonic() - began:.1f} s", flush=True)

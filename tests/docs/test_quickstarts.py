@@ -118,7 +118,7 @@ def run_page(blocks, folder):
     try:
         settle = SETTLE.replace("{ports}", " ".join(str(base + 1000 + i) for i in range(MEMBERS_MAX)))
         commands = [settle + as_typed(block, base) for block, _ in blocks]
-        said, done = pages.run([*commands, end], work, environment, WATCHDOG_S, subprocess.STDOUT)
+        said, done = pages.run([*commands, end], work, environment, WATCHDOG_S * len(blocks), subprocess.STDOUT)
     finally:
         end_members(work)
     assert len(said) == len(blocks) + 1, f"the shell ended with {done.returncode} after {len(said) - 1} blocks:\n{done.stdout}"

@@ -124,7 +124,7 @@ class RunTests(Project):
         self.ending("--skipped", DATA="here")
         skipped, failed, counts = self.ending("--count", expect=1)
         self.assertEqual(skipped, "skipped in part: slow: data: DATA is not set")
-        self.assertRegex(failed, "^failed: .*bad$")
+        self.assertRegex(failed, r"^failed: .*bad: FAIL after \d+ s$")
         self.assertEqual(counts, "4 passed, 1 failed, 0 skipped")
 
 
