@@ -116,6 +116,25 @@ class ListOut(ListCase):
             url = self.stand_in(lambda _, text=text: text)
             self.assertEqual(self.call(CREDIMUS, "export", url, "--format", "list", expect=1).stdout, "")
 
+    def test_only_a_certificate_replaces_a_saved_one(self) -> None:
+        self.report(["192.0.2.1"])
+        good = fetch(f"{self.path}/certificate")[2]
+        newer = good.replace(good.split()[0], "credimus/certificate/999", 1)
+        for text, expect in ((good, 0), ("", 1), ("<html>\n", 1), (good[:200], 1), (newer, 0)):
+            url = self.stand_in(lambda path, text=text: text if path.endswith("/certificate") else None)
+            self.call(CREDIMUS, "certificate", url, "--topic", self.topic, "-o", "cert", expect=expect)
+            self.assertEqual(self.read("cert"), good if expect else text)
+
+    def test_export_and_proof_save_keep_no_junk(self) -> None:
+        self.report(["192.0.2.1"])
+        url = self.stand_in(lambda path: "<html>\n" if path.startswith("/v1/certificates/") else None)
+        said = self.call(CREDIMUS, "export", url, "--topic", self.topic, "--certificates", ".", expect=1).stderr
+        self.assertIn("is not a certificate", said)
+        for proof in ({}, {"proof": "A" * 10**6}):
+            url = self.stand_in(lambda _, proof=proof: json.dumps({"proofs": [proof]}))
+            self.call(CREDIMUS, "proof", "save", url, "0", "-o", "proof", expect=1)
+        self.assertEqual(list(self.folder.iterdir()), [])
+
     def test_reads_of_several_portions_do_not_mix(self) -> None:
         hosts = sorted(f"host-{i}.example" for i in range(3000))
         self.report(hosts, [0, 1])

@@ -138,7 +138,7 @@ static int why_read_content(const struct why_inquiry *inquiry, json_t *report) {
                    reply_whole(report, "seq"), reply_whole(report, "index"));
     int code = client_get(inquiry->client, path, &reply);
     if (code != COMMAND_DONE) return code;
-    code = why_keep_content(inquiry->invocation, report, slice_of(reply.text != NULL ? reply.text : "", reply.bytes));
+    code = why_keep_content(inquiry->invocation, report, slice_of(reply.text, reply.bytes));
     reply_free(&reply);
     return code;
 }

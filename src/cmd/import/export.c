@@ -179,7 +179,14 @@ static int try_certificate(struct export *export, json_t *belief, bool *ret_agai
     enum status status = client_call(export->client, path, slice_of(NULL, 0), NULL, &certificate, &detail);
     if (status != STATUS_OK) return command_refuse(export->invocation, status_name(status), "%s", detail.text);
     (void)snprintf(path, sizeof path, "/v1/questions/%s", id);
-    bool is_same = certificate.status == 200 && export_certified_height(&certificate) == height;
+    const long long certified = export_certified_height(&certificate);
+    if (certificate.status == 200 && certified < 0 &&
+        !certificate_is_newer(slice_of(certificate.text, certificate.bytes))) {
+        reply_free(&certificate);
+        return command_refuse(export->invocation, status_name(STATUS_BAD_FORMAT),
+                              "the member's answer about %s is not a certificate", id);
+    }
+    bool is_same = certificate.status == 200 && certified == height;
     int code = is_same ? COMMAND_DONE : export_get_unless_gone(export, path, &now);
     if (!is_same && code == COMMAND_DONE) {
         *ret_again = now.status == 404 || reply_whole(now.json, "height") != height;

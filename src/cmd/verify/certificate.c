@@ -163,8 +163,11 @@ static bool certificate_is_whole(const struct invocation *invocation, struct cer
 static int certificate_look(const struct invocation *invocation, struct certificate_target *target,
                             struct slice file) {
     enum record_kind kind;
-    bool has_belief = certificate_read(file, target->scratch, sizeof target->scratch, &target->parts) == STATUS_OK &&
-                      record_belief_read(target->parts.belief, &kind, &target->belief) == STATUS_OK;
+    const bool is_read = certificate_read(file, target->scratch, sizeof target->scratch, &target->parts) == STATUS_OK;
+    if (!is_read && !certificate_is_newer(file))
+        return command_refuse(invocation, status_name(STATUS_BAD_FORMAT),
+                              "the member's answer is not a certificate, so nothing was written");
+    bool has_belief = is_read && record_belief_read(target->parts.belief, &kind, &target->belief) == STATUS_OK;
     if (!has_belief) memset(&target->belief, 0, sizeof target->belief);
     if (!certificate_is_whole(invocation, target))
         return command_refuse(invocation, status_name(STATUS_BAD_FORMAT),

@@ -720,6 +720,7 @@ static enum status client_exchange(struct client *client, const char *path, stru
     if (code == CURLE_ABORTED_BY_CALLBACK) code = CURLE_OPERATION_TIMEDOUT;
     curl_slist_free_all(headers);
     free(url);
+    if (code == CURLE_OK && reply.text == NULL && (reply.text = strdup("")) == NULL) code = CURLE_OUT_OF_MEMORY;
     if (code != CURLE_OK) {
         free(reply.text);
         client_note_failure(client, code);
