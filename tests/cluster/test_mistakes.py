@@ -68,6 +68,7 @@ OTHERS = [
     ("verify rain.cert --genesis m0/config.json", 2, "the genesis is beside it"),
     ("show m0 --opn", 2, "did you mean --open?"),
     ("show m0 -xy", 2, "unknown option -x"),
+    ("show m0 -15", 2, "unknown option -1"),
     ("show m0 --open=1", 2, "--open takes no value"),
     ("show m0 --token nowhere", 1, "nowhere cannot be read"),
     ("ask m0 --t x", 2, "--t is ambiguous"),

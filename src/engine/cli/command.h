@@ -14,7 +14,7 @@
 enum { COMMAND_DONE = 0, COMMAND_REFUSED = 1, COMMAND_USAGE = 2 };
 
 /* `group new` takes a file and one card per member. */
-enum { COMMAND_OPTIONS_MAX = 40, COMMAND_REPEATS_MAX = 64, COMMAND_ARGUMENTS_MAX = 1 + MEMBERS_MAX };
+enum { COMMAND_OPTIONS_MAX = 48, COMMAND_REPEATS_MAX = 64, COMMAND_ARGUMENTS_MAX = 1 + MEMBERS_MAX };
 
 struct option_spec {
     const char *name; /* "title": --title */

@@ -21,6 +21,8 @@
 #include "text/removed.h"
 
 enum {
+    /* Added to a long option's index for getopt_long, so that it is no letter. */
+    LONG_OPTIONS_FIRST = 256,
     VALUE_HELP = COMMAND_OPTIONS_MAX,
     VALUE_JSON,
     VALUE_URL,
@@ -109,25 +111,26 @@ static void options_to_getopt(const struct command *command, struct option ret_l
     for (; at < count; at++) {
         const struct option_spec *spec = &command->options[at];
         int has_value = spec->value != NULL ? required_argument : no_argument;
-        ret_long[at] = (struct option){spec->name, has_value, NULL, (int)at};
+        ret_long[at] = (struct option){spec->name, has_value, NULL, LONG_OPTIONS_FIRST + (int)at};
         if (spec->letter == 0) continue;
         ret_letters[letters++] = spec->letter;
         if (has_value == required_argument) ret_letters[letters++] = ':';
     }
     ret_letters[letters] = '\0';
-    ret_long[at++] = (struct option){"help", no_argument, NULL, VALUE_HELP};
+    ret_long[at++] = (struct option){"help", no_argument, NULL, LONG_OPTIONS_FIRST + VALUE_HELP};
     for (uint32_t shared = 0; shared < SHARED_COUNT; shared++) {
         const struct option_spec *spec = &shared_options[shared].spec;
         int has_value = spec->value != NULL ? required_argument : no_argument;
         if (options_shares(command, shared))
-            ret_long[at++] = (struct option){spec->name, has_value, NULL, shared_options[shared].value};
+            ret_long[at++] =
+                (struct option){spec->name, has_value, NULL, LONG_OPTIONS_FIRST + shared_options[shared].value};
     }
 }
 
 /* Maps getopt_long's result, an index or a letter, to the option's index. */
 static int option_index(const struct command *command, int found) {
     if (found == 'h') return VALUE_HELP;
-    if (found <= VALUE_TOKEN) return found;
+    if (found >= LONG_OPTIONS_FIRST) return found - LONG_OPTIONS_FIRST;
     for (uint32_t i = 0; i < options_count(command); i++) {
         if (command->options[i].letter == found) return (int)i;
     }
@@ -202,7 +205,7 @@ static enum status take_options(struct invocation *invocation, int count, char *
         if (found == -1) return STATUS_OK;
         if (found == '?') {
             /* Within "-xy" optind has not moved on yet, so the letter comes from optopt. */
-            if (optopt < 0 || optopt > VALUE_TOKEN)
+            if (optopt != 0 && optopt < LONG_OPTIONS_FIRST)
                 (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unknown option -%c", optopt);
             else
                 options_explain_unknown(invocation->command, arguments[optind - 1], ret_error);
