@@ -49,6 +49,7 @@ def backtest(folder: Path, lines: list[str], *options: object, answers: list[str
 def spellings() -> dict[str, tuple[list[str], tuple[str, ...]]]:
     plain, seconds = table(), 1772409600
     ended = table(time=lambda at: minute(at, "%Y-%m-%d %H:%M") if at % 1440 else minute(at - 1, "%Y-%m-%d 24:00"))
+    started = table("Date,Time", lambda at: minute(at, "%Y-%m-%d,%H:%M").replace(",00:", ",24:"))
     hobo = ['"Plot Title: pump"', '"#","Date Time, GMT+01:00",' + ",".join(f'"{it}, V (LGR S/N: 1)"' for it in SENSORS)]
     return {
         "semicolons": ([line.replace(".", ",") for line in table(separator=";")], ()),
@@ -72,8 +73,8 @@ def spellings() -> dict[str, tuple[list[str], tuple[str, ...]]]:
             table("time,heat flag,hum flag (code)", lambda at: f"{minute(at)},{'AB'[at % 2]},{'AE'[at % 3 == 0]}"),
             ("--column", "ignore=*flag*"),
         ),
-        "midnight as 24:00": (ended, ()),
-        "24:00, and each day newest first": ([ended[0], *sorted(ended[:0:-1], key=lambda line: line[:10])], ()),
+        "24:00 ends the day": (ended, ("--midnight", "end")),
+        "24:00 starts the day": (started, ("--midnight", "start")),
         "R's row names": (table("date", lambda at: f'"{at + 1}","{minute(at)}"'), ()),
         "HOBO": (
             [*hobo, *table("", lambda at: f"{at + 1},{minute(at + 60, '%m/%d/%y %I:%M:%S %p')}")[1:]],
@@ -151,13 +152,13 @@ def every_spelling_gives_the_same_verdicts(folder: Path) -> None:
 
 def what_is_ambiguous_is_refused_with_its_option(folder: Path) -> None:
     pumps = ["time,pump,heat", *(f"{minute(at // 2 + at % 2 / 10)},p{at % 2},{at % 7}" for at in range(20))]
-    hours = ["time,heat", "2026-03-01 12:00,1", "2026-03-02 24:00,3", "2026-03-02 01:00,2"]
     flags = [line.replace("worn", "1").replace("sound", "0") for line in ANSWERS]
     for lines, options, answers, words in [
         (table(time=lambda at: minute(at, "%d/%m/%Y %H:%M")), (), ANSWERS, "--dates dmy"),
-        (hours, (), ANSWERS, "replace it with 00:00"),
-        ([hours[0], *hours[2:]], (), ANSWERS, "replace it with 00:00"),
-        ([hours[0], *hours[:0:-1]], (), ANSWERS, "replace it with 00:00"),
+        (["time,heat", "2026-03-01 23:00,1", "2026-03-01 24:00,3"], (), ANSWERS, "--midnight end"),
+        (["time,heat", "2026-03-01 24:30,1"], ("--midnight", "end"), ANSWERS, "--midnight start"),
+        (["logged,heat", "01/03/2026 24:00,1"], (), ANSWERS, "--dates dmy"),
+        (table(), (), [*ANSWERS, "2026-03-09 24:00,worn"], "--midnight end"),
         (pumps, (), ANSWERS, "--column asset="),
         (table("time,a,b", lambda at: f"{minute(at)},x{at % 2},y{at % 2}"), (), ANSWERS, "have words too: b"),
         (pumps, ("--sensors", "heat"), ANSWERS, "--column asset="),

@@ -172,6 +172,17 @@ def a_refusal_counts_like_a_download(cluster: Calendar) -> None:
         cluster.run("source", "remove", owner.member.directory, source)
 
 
+def a_list_is_told_what_24_00_means(cluster: Calendar) -> None:
+    owner = Keeper(cluster, "midnight")
+    rows = [f"{subject}," for subject in sorted(owner.lists["a"])]
+    owner.server.publish("a", ["ip,seen", *rows, "2001:db8:2::1,2020-03-01 24:00"])
+    owner.amend("[a]\ncolumn = time=seen\n")
+    assert "has the hour 24" in owner.status()
+    owner.amend("[a]\ncolumn = time=seen\nmidnight = end\n")
+    assert "has the hour 24" not in owner.status() and owner.held() == span(0, 60)
+    cluster.run("source", "remove", owner.member.directory, owner.source)
+
+
 def advice_can_be_followed(cluster: Calendar) -> None:
     owner = Keeper(cluster, "advice", **dict.fromkeys("abc", "interval = 1d"))
     rows = [f'{subject},"1,300"' for subject in sorted(owner.lists["a"])]
@@ -293,6 +304,7 @@ def main() -> None:
         a_change_frees_what_it_rules_out(cluster)
         nothing_allowed_is_witnessed(cluster)
         a_refusal_counts_like_a_download(cluster)
+        a_list_is_told_what_24_00_means(cluster)
         advice_can_be_followed(cluster)
         a_run_without_news_ends_early(cluster)
         an_upgrade_leaves_no_gap(cluster)

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "base/num.h"
 #include "learning/station.h"
 #include "readings/datalog_file.h"
 #include "text/array.h"
@@ -88,31 +87,6 @@ static struct slice datalog_first_value(const struct named_row *record) {
     return slice_of_text("");
 }
 
-static bool datalog_is_just_before(uint64_t first_us, uint64_t second_us) {
-    return first_us < second_us && second_us - first_us <= DATALOG_DAY_US / 2;
-}
-
-/* Some clocks begin a day with 24:00. The rows around such a one are then on both sides of the midnight before. */
-static enum status datalog_judge_midnight(struct datalog_file *file, const struct datalog_row *row,
-                                          struct blame *ret_blame) {
-    char room[DATALOG_JOINED_BYTES];
-    const uint64_t before = file->leapt_from_us, midnight = file->last_us - DATALOG_DAY_US, after = row->time_us;
-    if (after == file->last_us || file->log->take != NULL) return STATUS_OK;
-    file->leapt_from_us = 0;
-    if (after > file->last_us + DATALOG_DAY_US / 2) {
-        const struct slice time = datalog_roles_cell(&file->roles, row->record, DATALOG_TIME, room).value;
-        if (scan_has(time, "24:00") && !scan_has(time, ":24:00"))
-            file->leapt_from_us = file->last_us > 0 ? file->last_us : after - DATALOG_DAY_US - 1;
-    }
-    file->last_us = after;
-    if (before == 0 || !datalog_is_just_before(num_min_u64(before, after), midnight) ||
-        !datalog_is_just_before(midnight, num_max_u64(before, after)))
-        return STATUS_OK;
-    return blame_line(
-        ret_blame, row->record->line, STATUS_CONFLICT,
-        "the 24:00 before this row seems to begin its day. If so, replace it with 00:00; if it ends the day, sort the rows by time");
-}
-
 /* STATUS_NOT_FOUND if the row is left out. What comes through a pipe without a time is from now, a microsecond after the row before.
  * An event is never left out, since that could hide a fault. */
 static enum status datalog_find_time(struct datalog_file *file, struct datalog_row *row, struct blame *ret_blame) {
@@ -133,7 +107,7 @@ static enum status datalog_find_time(struct datalog_file *file, struct datalog_r
     }
     if (status == STATUS_OK)
         fate = station_judge(truths_period(&file->log->dataset->truths), row->time_us, 0, &unused);
-    if (status == STATUS_OK && fate == CREDIMUS_READING_TAKEN) return datalog_judge_midnight(file, row, ret_blame);
+    if (status == STATUS_OK && fate == CREDIMUS_READING_TAKEN) return status;
     if (status != STATUS_OK && status != STATUS_EXPIRED && status != STATUS_NOT_FOUND) return status;
     if (status == STATUS_NOT_FOUND && datalog_first_value(record).bytes == 0) return status;
     const char *why = status == STATUS_NOT_FOUND ? "its row has no time" : credimus_reading_text(fate);

@@ -22,7 +22,6 @@ struct datalog_file {
     struct datalog_names sensors;       /* by their place after that one */
     uint32_t by_column[CSV_FIELDS_MAX]; /* each column's sensor from 1, where that is the same in all rows */
     struct datalog_spelling spelling;
-    uint64_t last_us, leapt_from_us; /* the last row's time; the one before, if it leapt from there to a 24:00 */
     uint32_t last_asset;
     bool has_asset;
 };

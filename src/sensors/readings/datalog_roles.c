@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "base/check.h"
 #include "reader/evidence/evidence_row.h"
@@ -28,14 +27,7 @@ bool datalog_guide_assigns(const struct datalog_guide *guide, enum datalog_role 
 }
 
 bool datalog_is_named(struct column column, struct slice given) {
-    const struct slice name = column.name;
-    struct slice part = given;
-    const bool is_open_before = scan_prefix(&part, "*"), is_open_after = scan_suffix(&part, "*");
-    for (size_t at = 0; (is_open_before || is_open_after) && part.bytes > 0 && at + part.bytes <= name.bytes; at++) {
-        const bool fits = (is_open_before || at == 0) && (is_open_after || at + part.bytes == name.bytes);
-        if (fits && strncasecmp((const char *)name.data + at, (const char *)part.data, part.bytes) == 0) return true;
-    }
-    return column_is(column, given);
+    return guide_fits(column.name, given, 1) || column_is(column, given);
 }
 
 bool datalog_guide_chooses(struct datalog_guide *guide, struct slice name, struct column column) {
@@ -167,13 +159,13 @@ bool datalog_roles_name_time(const struct datalog_guide *guide, const struct nam
 bool datalog_roles_is_written_time(struct slice value) {
     char room[DATALOG_JOINED_BYTES];
     uint64_t us;
-    const struct moment_style style = {.order = MOMENT_DAY_FIRST};
+    const struct moment_style style = {.order = MOMENT_DAY_FIRST, .midnight = MOMENT_STARTS_DAY};
     if (scan_before(value, "-/: ").bytes == value.bytes &&
         memchr(value.data, '.', value.bytes) == memrchr(value.data, '.', value.bytes))
         return false;
     return moment_in_style(value, style, &us) != STATUS_BAD_FORMAT ||
-           moment_from_text(cell_join(COLUMN_TIME, slice_of_text("2000-01-01"), value, room, sizeof room), &us) ==
-               STATUS_OK;
+           moment_in_style(cell_join(COLUMN_TIME, slice_of_text("2000-01-01"), value, room, sizeof room), style,
+                           &us) == STATUS_OK;
 }
 
 /* A table has a row for each reading if it has a column of values, and one that says of what. A format says so itself. InfluxDB's tags

@@ -38,8 +38,8 @@ static int guide_options_read_scores(const struct invocation *invocation, struct
 }
 
 int guide_options_read_times(const struct invocation *invocation, uint32_t first, struct moment_style *ret_style) {
-    static const char *const orders[] = {"dmy", "mdy", "ymd", NULL};
-    const char *order, *zone = option_text(invocation, first, NULL);
+    static const char *const orders[] = {"dmy", "mdy", "ymd", NULL}, *const ends[] = {"end", "start", NULL};
+    const char *order, *end, *zone = option_text(invocation, first, NULL);
     if (zone != NULL && !moment_set_zone(ret_style, zone))
         return command_misuse(
             invocation,
@@ -50,6 +50,9 @@ int guide_options_read_times(const struct invocation *invocation, uint32_t first
         ret_style->order = order[0] == 'd'   ? MOMENT_DAY_FIRST
                            : order[0] == 'm' ? MOMENT_MONTH_FIRST
                                              : MOMENT_YEAR_FIRST;
+    if (code == COMMAND_DONE) code = option_word(invocation, first + 2, ends, ends[0], &end);
+    if (code == COMMAND_DONE && option_given(invocation, first + 2))
+        ret_style->midnight = end[0] == 'e' ? MOMENT_ENDS_DAY : MOMENT_STARTS_DAY;
     return code;
 }
 

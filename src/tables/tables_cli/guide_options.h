@@ -5,12 +5,13 @@
 #include "cli/options.h"
 #include "reader/field/guide.h"
 
-enum { GUIDE_COLUMN, GUIDE_MAP, GUIDE_ONLY, GUIDE_TIMEZONE, GUIDE_DATES, GUIDE_OPTIONS };
+enum { GUIDE_COLUMN, GUIDE_MAP, GUIDE_ONLY, GUIDE_TIMEZONE, GUIDE_DATES, GUIDE_MIDNIGHT, GUIDE_OPTIONS };
 
 /* clang-format off */
 #define GUIDE_TIME_SPECS \
     {"timezone", "ZONE", "zone of times that name none, like +02:00 or Europe/Berlin (default UTC)", 0}, \
-    {"dates", "dmy|mdy|ymd", "whether the day, the month or the year comes first in 01/02/03", 0}
+    {"dates", "dmy|mdy|ymd", "whether the day, the month or the year comes first in 01/02/03", 0}, \
+    {"midnight", "end|start", "whether 24:00 is the end or the start of its day", 0}
 #define GUIDE_OPTION_SPECS \
     {"column", "ROLE=NAME...", "take a column, by name, number or JSON path, as subject, verdict, vote, time, ignore ...", 0}, \
     {"map", "[COLUMN:]VALUE=WORD...", "read a value as a known word, such as benign, amber, pass or skip", 0}, \

@@ -212,6 +212,7 @@ static void feed_name_bookmark(const struct invocation *invocation, struct feed 
                                        CONVERT_LIFETIME,
                                        CONVERT_GUIDE + GUIDE_TIMEZONE,
                                        CONVERT_GUIDE + GUIDE_DATES,
+                                       CONVERT_GUIDE + GUIDE_MIDNIGHT,
                                        CONVERT_FOR};
     struct sha256 sha256;
     struct hash hash;

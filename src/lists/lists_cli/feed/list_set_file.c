@@ -14,7 +14,7 @@
 #include "wire/field.h"
 
 #define LIST_SET_KEYS                                                                                                \
-    "url publisher terms interval auth auth-header user ca cert copies enabled stale-after alone max-entries allow-http timeout dates timezone column map only"
+    "url publisher terms interval auth auth-header user ca cert copies enabled stale-after alone max-entries allow-http timeout dates timezone midnight column map only"
 #define LIST_SET_YES     "yes true"
 #define LIST_SET_NO      "no false"
 #define LIST_SET_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
@@ -120,6 +120,10 @@ static const char *list_set_take_rule(struct list_description *list, enum list_s
         return scan_begins(slice_of_text(value), "+-") && moment_set_zone(&list->guide->times, value)
                    ? NULL
                    : "`timezone` takes an offset like +02:00";
+    if (setting == LIST_MIDNIGHT) {
+        list->guide->times.midnight = scan_is(slice_of_text(value), "end") ? MOMENT_ENDS_DAY : MOMENT_STARTS_DAY;
+        return scan_is(slice_of_text(value), "end start") ? NULL : "`midnight` takes end or start";
+    }
     if (order >= 0)
         list->guide->times.order = order == 0   ? MOMENT_DAY_FIRST
                                    : order == 1 ? MOMENT_MONTH_FIRST

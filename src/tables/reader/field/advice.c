@@ -112,15 +112,20 @@ enum status advice_remedy(struct blame *blame, const struct cell *cell, enum sta
 enum status advice_take_time(const struct guide *guide, const struct cell *cell, bool is_needed, uint64_t *ret_us,
                              struct blame *ret_blame) {
     struct moment_style style = guide_times(guide);
+    style.doubts_midnight = true;
     enum status status = moment_in_style(cell->value, style, ret_us);
     if (status == STATUS_OK) return status;
     uint64_t us;
+    style.midnight = MOMENT_STARTS_DAY;
+    const bool has_midnight = moment_in_style(cell->value, style, &us) == STATUS_OK;
     bool has_order = false;
     for (style.order = MOMENT_DAY_FIRST; style.order <= MOMENT_YEAR_FIRST && !has_order; style.order++)
         has_order = moment_in_style(cell->value, style, &us) == STATUS_OK;
     const char *why = "is not a time, or it is a spreadsheet's day number: write it as 2026-03-01T12:00:00Z";
     if (status == STATUS_CONFLICT)
         why = "is skipped or repeated when the clocks change: give its offset, as in --timezone +01:00";
+    else if (has_midnight)
+        why = "has the hour 24: add --midnight end if 24:00 ends its day, or --midnight start if it starts it";
     else if (has_order)
         why = "has an ambiguous day and month: add --dates dmy or --dates mdy (or ymd)";
     (void)advice_refuse(ret_blame, cell, status, why);

@@ -112,10 +112,13 @@ struct slice guide_map_rest(const struct guide *guide, struct column column) {
     return pair != NULL ? pair->right : slice_of_text("");
 }
 
-static bool guide_contains(struct slice text, struct slice pattern) {
-    if (!scan_prefix(&pattern, "*") || !scan_suffix(&pattern, "*")) return false;
-    for (size_t at = 0; pattern.bytes > 0 && at + pattern.bytes <= text.bytes; at++)
-        if (guide_same(slice_of(text.data + at, pattern.bytes), pattern)) return true;
+bool guide_fits(struct slice text, struct slice pattern, unsigned stars_min) {
+    const bool is_open_before = scan_prefix(&pattern, "*"), is_open_after = scan_suffix(&pattern, "*");
+    if ((unsigned)is_open_before + is_open_after < stars_min) return false;
+    for (size_t at = 0; pattern.bytes > 0 && at + pattern.bytes <= text.bytes; at++) {
+        const bool is_placed = (is_open_before || at == 0) && (is_open_after || at + pattern.bytes == text.bytes);
+        if (is_placed && guide_same(slice_of(text.data + at, pattern.bytes), pattern)) return true;
+    }
     return false;
 }
 
@@ -127,7 +130,7 @@ struct slice guide_map_remark(const struct guide *guide, struct column column, s
         const struct guide_pair *pair = &guide->maps.list[i];
         struct slice pattern = pair->left;
         bool is_own = column_is(column, scan_until(&pattern, ":")) && pattern.bytes > 0;
-        if (guide_contains(remark, is_own ? scan_trim(pattern) : pair->left)) return pair->right;
+        if (guide_fits(remark, is_own ? scan_trim(pattern) : pair->left, 2)) return pair->right;
         if (is_own && scan_is(pattern, "*")) word = pair->right;
     }
     return word;

@@ -101,6 +101,8 @@ bool column_is(struct column column, struct slice given);
 static inline bool column_is_many(struct slice given) {
     return given.bytes > 1 && given.data[given.bytes - 1] == '*' && given.data[given.bytes - 2] != '.';
 }
+/* A star at either end of the pattern stands for any text. A pattern with fewer stars than `stars_min` fits nothing. */
+bool guide_fits(struct slice text, struct slice pattern, unsigned stars_min);
 /* Whether the user has given it a role. */
 bool guide_role(const struct guide *guide, struct column column, enum column_role *ret_role);
 /* Whether the user has given any column this role. */

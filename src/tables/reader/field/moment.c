@@ -262,10 +262,13 @@ enum status moment_in_style(struct slice text, struct moment_style style, uint64
     if (strspn(whole, "0123456789.") == text.bytes && strchr(whole, '.') == strrchr(whole, '.'))
         return moment_take_unix(whole, ret_us);
     TRY(moment_take_parts(whole, &parts));
-    /* ISO 8601 lets 24:00 end a day, and hourly loggers write it. */
-    const bool ends_day = parts.hour == 2 * HALF_DAY && (parts.minute | parts.second | parts.us) == 0;
+    /* In ISO 8601, 24:00 ends a day. A clock that counts hours from 1 starts its day there, and goes on to 24:59. */
+    const bool is_last_hour = parts.hour == 2 * HALF_DAY;
+    const bool may_end = style.midnight == MOMENT_UNSAID ? !style.doubts_midnight : style.midnight == MOMENT_ENDS_DAY;
+    const bool ends_day = is_last_hour && may_end && (parts.minute | parts.second | parts.us) == 0;
+    if (ends_day || (is_last_hour && style.midnight == MOMENT_STARTS_DAY)) parts.hour = 0;
     (void)snprintf(standard, sizeof standard, "%04u-%02u-%02uT%02u:%02u:%02u.%06uZ", parts.year, parts.month,
-                   parts.day, ends_day ? 0 : parts.hour, parts.minute, parts.second, parts.us);
+                   parts.day, parts.hour, parts.minute, parts.second, parts.us);
     TRY(rfc3339_read_utc(slice_of_text(standard), &us));
     return moment_to_utc(us + (ends_day ? UINT64_C(86400) * 1000000 : 0), parts.style, ret_us);
 }

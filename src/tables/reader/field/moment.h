@@ -11,6 +11,8 @@ enum status moment_from_epoch(struct slice text, uint64_t *ret_us) MUST_USE;
 /* What a time leaves open. All zeros is UTC, and refuses "1/2/2026", "1-2-2026" and years of two digits. */
 struct moment_style {
     enum { MOMENT_EITHER_FIRST, MOMENT_DAY_FIRST, MOMENT_MONTH_FIRST, MOMENT_YEAR_FIRST } order;
+    enum { MOMENT_UNSAID, MOMENT_ENDS_DAY, MOMENT_STARTS_DAY } midnight; /* what 24:00 does */
+    bool doubts_midnight;     /* an unsaid one is refused; otherwise it ends its day */
     bool doubts_only_slashes; /* "1-2-2026" is day first */
     bool is_zoned;            /* somebody has named the zone */
     bool is_local;            /* the zone is the process's */

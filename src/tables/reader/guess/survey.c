@@ -138,10 +138,10 @@ static void survey_add_cell(struct survey_column *column, const struct guide *gu
 }
 
 /* Under a wrong order, midnight is a leap of a month or a year. */
-static void survey_add_time(struct survey *survey, struct slice time) {
+static void survey_add_time(struct survey *survey, const struct guide *guide, struct slice time) {
     const uint64_t leap_us = UINT64_C(12) * 3600 * 1000000;
-    for (struct moment_style style = {0}; (unsigned)style.order < SURVEY_ORDERS && !meaning_is_blank(time);
-         style.order++) {
+    for (struct moment_style style = {.midnight = guide_times(guide).midnight};
+         (unsigned)style.order < SURVEY_ORDERS && !meaning_is_blank(time); style.order++) {
         uint64_t us = 0, last_us = survey->orders[style.order].last_us;
         survey->orders[style.order].fails |= moment_in_style(time, style, &us) != STATUS_OK;
         survey->orders[style.order].leaps |= last_us > 0 && (us > last_us ? us - last_us : last_us - us) > leap_us;
@@ -224,7 +224,7 @@ void survey_add(struct survey *survey, const struct evidence_row *row, const str
             survey_add_pair(column, words[i], scores[column->partner - survey->columns]);
     }
     if (time.bytes > 0 && (row->terms.kind != EVIDENCE_VOTES || survey->rows <= SURVEY_ROWS))
-        survey_add_time(survey, time);
+        survey_add_time(survey, guide, time);
 }
 
 void survey_skim(const struct survey *survey, struct sheet *sheet) {

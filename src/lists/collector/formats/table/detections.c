@@ -54,7 +54,9 @@ static bool detections_find_time(const struct guide *guide, struct detector_even
     struct slice utc = detections_field(row, "utc_time");
     struct slice other = utc.bytes > 0 ? utc : detections_field(row, "ts reportdate report_date");
     if (is_named || other.bytes == 0) return !is_named;
-    return detections_read_time(other, utc.bytes > 0 ? (struct moment_style){.order = style.order} : style, ret_us);
+    return detections_read_time(
+        other, utc.bytes > 0 ? (struct moment_style){.order = style.order, .midnight = style.midnight} : style,
+        ret_us);
 }
 
 /* Suricata logs every flow and query with its addresses. */
