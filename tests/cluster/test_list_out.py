@@ -130,7 +130,7 @@ class ListOut(ListCase):
         url = self.stand_in(lambda path: "<html>\n" if path.startswith("/v1/certificates/") else None)
         said = self.call(CREDIMUS, "export", url, "--topic", self.topic, "--certificates", ".", expect=1).stderr
         self.assertIn("is not a certificate", said)
-        for proof in ({}, {"proof": "A" * 10**6}):
+        for proof in ({}, {"proof": "<html>"}, {"proof": "A" * 10**6}):
             url = self.stand_in(lambda _, proof=proof: json.dumps({"proofs": [proof]}))
             self.call(CREDIMUS, "proof", "save", url, "0", "-o", "proof", expect=1)
         self.assertEqual(list(self.folder.iterdir()), [])

@@ -177,7 +177,7 @@ def a_list_is_told_what_24_00_means(cluster: Calendar) -> None:
     rows = [f"{subject}," for subject in sorted(owner.lists["a"])]
     owner.server.publish("a", ["ip,seen", *rows, "2001:db8:2::1,2020-03-01 24:00"])
     owner.amend("[a]\ncolumn = time=seen\n")
-    assert "has the hour 24" in owner.status()
+    assert "`midnight = end`" in owner.status()
     owner.amend("[a]\ncolumn = time=seen\nmidnight = end\n")
     assert "has the hour 24" not in owner.status() and owner.held() == span(0, 60)
     cluster.run("source", "remove", owner.member.directory, owner.source)

@@ -70,10 +70,12 @@ def hours_are_not_dropped(desk: Desk) -> None:
     assert desk.obey(text, "midnight", "--column time", *AIR) == TWO_HOURS
     assert desk.obey(f"date,sunrise,value\n{DAY},07:12,3\n", "midnight", "--column ignore", *AIR)[0][1] == "00:00"
     assert desk.read(f"time,sunrise,value\n{DAY}T06:00Z,07:12,3\n", *AIR) == TWO_HOURS[:1]
-    desk.refusal(f"date,ending,value\n{DAY},24:00,3\n", "would be dropped", *AIR)
+    for clock in "24:00", "24:30":
+        desk.refusal(f"date,ending,value\n{DAY},{clock},3\n", "would be dropped", *AIR)
     text = f"logged,value\n{DAY} 24:00,3\n"
     desk.refusal(text, "--midnight start", *AIR)
-    assert desk.read(text, "--midnight", "start", *AIR) == desk.read(text.replace("24:00", "00:00"), *AIR)
+    text += f"{DAY} 24:30,4\n"
+    assert desk.read(text, "--midnight", "start", *AIR) == desk.read(text.replace(" 24:", " 00:"), *AIR)
     desk.refusal(f"date,hour,value\n{DAY},6,3\n", "write the hours like 06:00", *AIR)
     desk.refusal(f"date,h,value\n{DAY},6,3\n{DAY},16,4\n", "second, different value at the same time", *AIR)
     assert "ignore" not in desk.refusal("time,value\nnoon,3\n", "is not a time", *AIR)

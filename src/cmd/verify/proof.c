@@ -84,13 +84,15 @@ static int proof_run_save(const struct invocation *invocation) {
     int code = proof_fetch(invocation, "/v1/proofs", &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *proof = json_array_get(json_object_get(reply.json, "proofs"), number);
-    const char *text = reply_text(proof, "proof", "");
+    uint8_t room[PROOF_BYTES_MAX];
+    struct slice decoded;
     char line[PROOF_FILE_BYTES_MAX + 1];
-    const int bytes = snprintf(line, sizeof line, PROOF_FILE_PREFIX "%s\n", text);
+    const int bytes = snprintf(line, sizeof line, PROOF_FILE_PREFIX "%s\n", reply_text(proof, "proof", ""));
     if (proof == NULL) {
         code = command_refuse(invocation, status_name(STATUS_NOT_FOUND),
                               "there is no proof %" PRIu64 "; `credimus proof list` shows them", number);
-    } else if (text[0] == '\0' || (size_t)bytes >= sizeof line) {
+    } else if ((size_t)bytes >= sizeof line || proof_file_read(slice_of_text(line), room, &decoded) != STATUS_OK ||
+               decoded.bytes == 0) {
         code = command_refuse(invocation, status_name(STATUS_BAD_FORMAT),
                               "the member's answer is not a proof, so nothing was written");
     } else {

@@ -14,7 +14,7 @@
 #include "wire/field.h"
 
 #define LIST_SET_KEYS                                                                                                \
-    "url publisher terms interval auth auth-header user ca cert copies enabled stale-after alone max-entries allow-http timeout dates timezone midnight column map only"
+    "url publisher terms interval auth auth-header user ca cert copies enabled stale-after alone max-entries allow-http timeout dates timezone column map only midnight"
 #define LIST_SET_YES     "yes true"
 #define LIST_SET_NO      "no false"
 #define LIST_SET_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"

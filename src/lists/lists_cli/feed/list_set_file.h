@@ -32,12 +32,14 @@ enum list_setting {
     LIST_TIMEOUT,
     LIST_DATES, /* from here on, how it is read */
     LIST_TIMEZONE,
-    LIST_MIDNIGHT,
     LIST_COLUMN, /* from here on, they may be repeated */
     LIST_MAP,
     LIST_ONLY,
+    LIST_MIDNIGHT,
     LIST_SETTINGS
 };
+_Static_assert(LIST_DATES == 16 && LIST_ONLY == 20,
+               "a list's stored address has these numbers; add settings at the end");
 
 /* All zeros is empty. A **line** is "FILE:NUMBER". */
 struct list_set_draft {

@@ -26,8 +26,8 @@ static bool strays_is_clock(struct slice word) {
     char room[WORDS_BYTES_MAX];
     uint64_t us;
     return scan_has(word, ":") &&
-           moment_from_text(cell_join(COLUMN_TIME, slice_of_text("2000-01-01"), word, room, sizeof room), &us) ==
-               STATUS_OK;
+           moment_in_style(cell_join(COLUMN_TIME, slice_of_text("2000-01-01"), word, room, sizeof room),
+                           (struct moment_style){.midnight = MOMENT_STARTS_DAY}, &us) == STATUS_OK;
 }
 
 static bool strays_is_area(struct slice word) {

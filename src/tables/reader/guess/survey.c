@@ -128,7 +128,9 @@ static void survey_add_cell(struct survey_column *column, const struct guide *gu
         (is_score && value.data == written.data) ||
         ((value.data[0] < 'A' || value.data[0] > 'z' || (value.data[0] | 0x20) == 'i') && survey_is_number(value));
     if (column->filled < GUESSED_CELLS && scan_has(value, ":") &&
-        moment_in_style(value, (struct moment_style){.doubts_only_slashes = true}, &us) == STATUS_OK) {
+        moment_in_style(value,
+                        (struct moment_style){.midnight = guide_times(guide).midnight, .doubts_only_slashes = true},
+                        &us) == STATUS_OK) {
         column->rises += column->times > 0 && us > column->last_us;
         column->falls += column->times++ > 0 && us < column->last_us;
         column->last_us = us;

@@ -96,7 +96,7 @@ static void a_date_with_hyphens_needs_its_order(void **state) {
         "{\"eventid\":\"cowrie.login.failed\",\"src_ip\":\"" OUTSIDE "\",\"timestamp\":\"03-01-2020 00:00\"}";
     (void)state;
     assert_string_equal(detections_test_of("cowrie", event),
-                        "\tline 1: its time can't be read, or is ambiguous; see --dates\n");
+                        "\tline 1: its time can't be read, or is ambiguous; see --dates and --midnight\n");
     guide.times.order = MOMENT_DAY_FIRST;
     assert_string_equal(detections_test_of("cowrie", event), OUTSIDE "\t1578009600\n");
     guide.times.order = MOMENT_MONTH_FIRST;

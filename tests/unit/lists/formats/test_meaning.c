@@ -217,6 +217,9 @@ static void an_ambiguous_date_in_a_guessed_column_is_the_latest_past_day(void **
     assert_true(reports.list[0].at_us == UINT64_C(1583020800000000));
     listing_expect("ip,last_seen\n192.0.2.1,12/01/2026 00:00\n", "192.0.2.1");
     assert_true(reports.list[0].at_us == UINT64_C(1768176000000000));
+    guide.times.order = MOMENT_MONTH_FIRST;
+    listing_expect("ip,last_seen\n192.0.2.1,01/02/2025 24:00\n", "192.0.2.1");
+    assert_true(reports.list[0].at_us == UINT64_C(1735862400000000));
 }
 
 static void times_follow_the_zone_and_order_that_are_given(void **state) {

@@ -8,7 +8,7 @@
 #include "text/scan.h"
 #include "text/text.h"
 
-#define SET_WORDS_WITH_VALUE "column map only dates timezone stale-after max-entries"
+#define SET_WORDS_WITH_VALUE "column map only dates timezone midnight stale-after max-entries"
 #define SET_WORDS_BARE       "auth auth-header user ca cert timeout"
 
 enum { SET_WORDS_METADATA_BYTES_MAX = 2048, SET_WORDS_PART_BYTES_MAX = 80, SET_WORDS_DATE_BYTES = 10 };

@@ -38,6 +38,7 @@ static struct slice detections_field(struct detector_event row, const char *name
 }
 
 static bool detections_read_time(struct slice text, struct moment_style style, uint64_t *ret_us) {
+    style.doubts_midnight = true;
     return moment_in_style(text, style, ret_us) == STATUS_OK && *ret_us > 0;
 }
 
@@ -87,8 +88,8 @@ static void detections_take_event(struct detections *log, struct detector_event 
         detections_put_bad(
             log,
             log->detector != NULL
-                ? "its time can't be read, or is ambiguous; see --dates"
-                : "its time is missing, can't be read or is ambiguous; see --column time=NAME and --dates",
+                ? "its time can't be read, or is ambiguous; see --dates and --midnight"
+                : "its time is missing, can't be read or is ambiguous; see --column time=NAME, --dates and --midnight",
             sightings);
     } else {
         struct subject typed;

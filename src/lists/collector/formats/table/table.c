@@ -126,6 +126,7 @@ static enum status table_take_kind(struct report_table *table, struct meaning *m
 static void table_take_latest_time(const struct report_table *table, struct slice text, uint64_t *ret_us) {
     struct moment_style style = guide_times(table->reports->guide);
     uint64_t latest_us = 0, us;
+    if (moment_in_style(text, style, ret_us) == STATUS_OK) return; /* only its 24:00 was in doubt */
     for (style.order = MOMENT_DAY_FIRST; style.order <= MOMENT_MONTH_FIRST; style.order++)
         if (moment_in_style(text, style, &us) == STATUS_OK && us <= table->reports->now_us && us > latest_us)
             latest_us = us;

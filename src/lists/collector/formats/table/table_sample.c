@@ -40,7 +40,8 @@ static void sample_add_word(struct column_sample *sample, struct slice cell) {
     sample->verdicts += words_say_benign(cell) ||
                         scan_is(cell, "malicious suspicious allow allowed deny block blacklist blocklist good bad");
     sample->clocks += scan_has(cell, ":") && scan_only(cell, SCAN_DIGITS ":., APMapm");
-    enum status status = moment_in_style(cell, (struct moment_style){.order = MOMENT_DAY_FIRST}, &at_us);
+    enum status status = moment_in_style(
+        cell, (struct moment_style){.order = MOMENT_DAY_FIRST, .midnight = MOMENT_STARTS_DAY}, &at_us);
     if (status != STATUS_OK) status = moment_from_text(cell, &at_us);
     sample->times += status == STATUS_OK && at_us > earliest_us && at_us < latest_us;
 }
