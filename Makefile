@@ -36,6 +36,8 @@ DEPS   ?= yes
 NINJA        = ninja $(if $(JOBS),-j$(JOBS)) -C
 ENSURE       = @test "$(DEPS)" = no || scripts/install-deps
 BROWSING     = $(filter browser,$(WITH))
+# Meson takes ccache where it is installed, but not for a compiler that is named.
+CCACHE       = $(shell command -v ccache)
 STRICT       = --buildtype=release --werror
 IN_UNITS     = -Doptimization=1 -Dunity=on -Dunity_size=1000
 QUICK_OPTIONS = $(if $(filter $(BUILD),$(QUICK)),--buildtype=release,$(IN_UNITS))
@@ -241,7 +243,7 @@ lint: ## run all static checks: both compilers' warnings, formatting, clang-tidy
 
 gcc: ## build everything with gcc, every warning an error
 	$(ENSURE) check
-	$(call configure,$(BUILD)-gcc,$(STRICT),CC=gcc)
+	$(call configure,$(BUILD)-gcc,$(STRICT),CC="$(CCACHE) gcc")
 	@$(NINJA) $(BUILD)-gcc -k 0
 
 clang: ## build everything with clang, every warning an error (its warnings need no optimiser)
