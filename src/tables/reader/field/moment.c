@@ -8,6 +8,7 @@
 
 #include "base/decimal.h"
 #include "codec/rfc3339.h"
+#include "text/scan.h"
 
 enum { MICROSECONDS = 1000000 };
 static const int64_t EPOCH_SECONDS_MAX = INT64_C(253402300799); /* 9999-12-31T23:59:59Z */
@@ -223,6 +224,16 @@ bool moment_set_zone(struct moment_style *style, const char *name) {
     return style->is_local;
 }
 
+bool moment_set_order(struct moment_style *style, const char *word) {
+    style->order = (unsigned)(MOMENT_DAY_FIRST + scan_rank(slice_of_text(word), "dmy mdy ymd"));
+    return style->order != MOMENT_EITHER_FIRST;
+}
+
+bool moment_set_midnight(struct moment_style *style, const char *word) {
+    style->midnight = (unsigned)(MOMENT_ENDS_DAY + scan_rank(slice_of_text(word), "end start"));
+    return style->midnight != MOMENT_UNSAID;
+}
+
 static long moment_local_ahead_s(time_t at) {
     struct tm local;
     return localtime_r(&at, &local) != NULL ? local.tm_gmtoff : 0;
@@ -237,8 +248,8 @@ static enum status moment_to_utc(uint64_t us, struct moment_style style, uint64_
         long before_s = moment_local_ahead_s(shown - DAY_S), after_s = moment_local_ahead_s(shown + DAY_S);
         bool is_before = moment_local_ahead_s(shown - before_s) == before_s;
         bool is_after = before_s != after_s && moment_local_ahead_s(shown - after_s) == after_s;
-        if (is_before == is_after) return STATUS_CONFLICT;
-        ahead_s = is_before ? before_s : after_s;
+        if (is_before == is_after && !style.settles_clock_changes) return STATUS_CONFLICT;
+        ahead_s = is_before && !is_after ? before_s : after_s;
     }
     int64_t utc_us = (int64_t)us - (int64_t)ahead_s * MICROSECONDS;
     if (utc_us < 0) return STATUS_BAD_VALUE;

@@ -106,6 +106,17 @@ static void a_date_with_hyphens_needs_its_order(void **state) {
                         OUTSIDE "\t1583020800\n");
 }
 
+static void the_hour_24_needs_its_meaning(void **state) {
+    static const char event[] =
+        "{\"eventid\":\"cowrie.login.failed\",\"src_ip\":\"" OUTSIDE "\",\"timestamp\":\"2020-02-29 24:00\"}";
+    (void)state;
+    assert_non_null(strstr(detections_test_of("cowrie", event), "--midnight"));
+    guide.times.midnight = MOMENT_ENDS_DAY;
+    assert_string_equal(detections_test_of("cowrie", event), OUTSIDE "\t1583020800\n");
+    guide.times.midnight = MOMENT_STARTS_DAY;
+    assert_string_equal(detections_test_of("cowrie", event), OUTSIDE "\t1582934400\n");
+}
+
 static void fields_that_are_not_used_spoil_nothing(void **state) {
     static char more[1 << 14] = "\"url\":\"\\u0000\\ud800\xff\",\"url\":1,\"src_ip\":\"192.0.2.66\"";
     (void)state;
@@ -189,6 +200,7 @@ int main(void) {
         cmocka_unit_test_setup(suricata_accuses_only_who_came_from_outside, detections_test_reset),
         cmocka_unit_test_setup(suricata_repeats_no_list_and_no_mere_notice, detections_test_reset),
         cmocka_unit_test_setup(a_date_with_hyphens_needs_its_order, detections_test_reset),
+        cmocka_unit_test_setup(the_hour_24_needs_its_meaning, detections_test_reset),
         cmocka_unit_test_setup(fields_that_are_not_used_spoil_nothing, detections_test_reset),
         cmocka_unit_test_setup(cowrie_and_crowdsec_accuse_by_their_own_findings, detections_test_reset),
         cmocka_unit_test_setup(an_old_event_never_passes_for_new, detections_test_reset),

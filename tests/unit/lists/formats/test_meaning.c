@@ -217,9 +217,28 @@ static void an_ambiguous_date_in_a_guessed_column_is_the_latest_past_day(void **
     assert_true(reports.list[0].at_us == UINT64_C(1583020800000000));
     listing_expect("ip,last_seen\n192.0.2.1,12/01/2026 00:00\n", "192.0.2.1");
     assert_true(reports.list[0].at_us == UINT64_C(1768176000000000));
+    listing_expect("ip,last_seen\n192.0.2.1,26-10-01 12:00\n", "192.0.2.1");
+    assert_true(reports.list[0].at_us == UINT64_C(1790856000000000));
+    listing_expect("ip,last_seen\n192.0.2.1,10/2/26 12:00\n", "192.0.2.1");
+    assert_true(reports.list[0].at_us == reports.now_us);
     guide.times.order = MOMENT_MONTH_FIRST;
     listing_expect("ip,last_seen\n192.0.2.1,01/02/2025 24:00\n", "192.0.2.1");
     assert_true(reports.list[0].at_us == UINT64_C(1735862400000000));
+}
+
+static void an_old_row_with_a_doubtful_hour_does_not_pass_for_fresh(void **state) {
+    (void)state;
+    listing_expect("ip,last_seen\n192.0.2.1,2020-03-01 24:30\n", "192.0.2.1");
+    assert_true(reports.list[0].at_us == UINT64_C(1583022600000000));
+    listing_expect("ip,last_seen\n192.0.2.1,03/01/2020 24:30\n", "192.0.2.1");
+    assert_true(reports.list[0].at_us == UINT64_C(1583022600000000));
+    assert_true(moment_set_midnight(&guide.times, "start"));
+    listing_expect("ip,last_seen\n192.0.2.1,03/01/2020 24:00\n", "192.0.2.1");
+    assert_true(reports.list[0].at_us == UINT64_C(1583020800000000));
+    guide.times.is_local = setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1) == 0;
+    tzset();
+    listing_expect("ip,last_seen\n192.0.2.1,2020-10-25 02:30\n", "192.0.2.1");
+    assert_true(reports.list[0].at_us == UINT64_C(1603589400000000));
 }
 
 static void times_follow_the_zone_and_order_that_are_given(void **state) {
@@ -264,6 +283,7 @@ int main(void) {
         cmocka_unit_test_teardown(a_guide_chooses_columns_rows_and_meanings, listing_tear_down),
         cmocka_unit_test_teardown(an_empty_or_failed_reading_is_no_alarm, listing_tear_down),
         cmocka_unit_test_teardown(an_ambiguous_date_in_a_guessed_column_is_the_latest_past_day, listing_tear_down),
+        cmocka_unit_test_teardown(an_old_row_with_a_doubtful_hour_does_not_pass_for_fresh, listing_tear_down),
         cmocka_unit_test_teardown(times_follow_the_zone_and_order_that_are_given, listing_tear_down),
         cmocka_unit_test_teardown(two_spellings_of_a_name_are_one_subject, listing_tear_down),
     };

@@ -121,16 +121,24 @@ static enum status table_take_kind(struct report_table *table, struct meaning *m
     return STATUS_OK;
 }
 
+/* In a guessed column, 24:30 has no other reading than that of a clock whose day starts at 24:00. */
+static bool table_guess_time(struct slice text, struct moment_style style, uint64_t *ret_us) {
+    style.settles_clock_changes = true;
+    if (moment_in_style(text, style, ret_us) == STATUS_OK) return true;
+    style.midnight = MOMENT_STARTS_DAY;
+    return moment_in_style(text, style, ret_us) == STATUS_OK;
+}
+
 /* A guessed column refuses no file. But without a time an old row would pass for fresh, so an ambiguous date counts as the latest past day
- * that it can be. */
+ * that it can be. The writer's clock may be up to 14 hours ahead of UTC. */
 static void table_take_latest_time(const struct report_table *table, struct slice text, uint64_t *ret_us) {
+    const uint64_t now_us = table->reports->now_us, horizon_us = now_us + UINT64_C(14) * 3600 * 1000000;
     struct moment_style style = guide_times(table->reports->guide);
     uint64_t latest_us = 0, us;
-    if (moment_in_style(text, style, ret_us) == STATUS_OK) return; /* only its 24:00 was in doubt */
-    for (style.order = MOMENT_DAY_FIRST; style.order <= MOMENT_MONTH_FIRST; style.order++)
-        if (moment_in_style(text, style, &us) == STATUS_OK && us <= table->reports->now_us && us > latest_us)
-            latest_us = us;
-    if (latest_us > 0) *ret_us = latest_us;
+    if (table_guess_time(text, style, ret_us)) return; /* only its hour was in doubt */
+    for (style.order = MOMENT_DAY_FIRST; style.order <= MOMENT_YEAR_FIRST; style.order++)
+        if (table_guess_time(text, style, &us) && us <= horizon_us && us > latest_us) latest_us = us;
+    if (latest_us > 0) *ret_us = latest_us < now_us ? latest_us : now_us;
 }
 
 static enum status table_take_time(struct report_table *table, uint64_t *ret_us) {
@@ -138,7 +146,7 @@ static enum status table_take_time(struct report_table *table, uint64_t *ret_us)
     if (meaning_abstains(cell.value)) return STATUS_OK;
     enum status status = advice_take_time(table->reports->guide, &cell, false, ret_us, table->blame);
     if (!table->layout->has_guessed_time) return status;
-    if (status == STATUS_BAD_VALUE) table_take_latest_time(table, cell.value, ret_us);
+    if (status != STATUS_OK) table_take_latest_time(table, cell.value, ret_us);
     return STATUS_OK;
 }
 
