@@ -183,6 +183,7 @@ def mistakes_are_named(cluster: Calendar) -> None:
     for words, text, status in (
         ("bad.conf:2: unknown setting", "[a]\nintervall = 1h\n", 1),
         ("bad.conf:3: this setting is given twice", "[a]\ninterval = 1h\ninterval = 2h\n", 1),
+        ("bad.conf:3: this setting is given twice", "[a]\nmidnight = end\nmidnight = start\n", 1),
         ("bad.conf:2: a URL has no blanks", f"[d]\nurl = {a} daily\n", 1),
         ("bad.conf:1: a line is a [NAME]", "203.0.113.7\n", 1),
         ("list aa: it has no url", "[aa]\nenabled = no\n", 2),

@@ -497,11 +497,12 @@ def a_first_message_of_words_is_no_header(cluster: Cluster) -> None:
 
 
 def a_first_line_that_needs_an_option_is_refused(cluster: Cluster) -> None:
-    station = begin(cluster, "station", "m0", *PIPED, "--state", "option.db", stdin=subprocess.PIPE)
-    with station, watched(station):
-        feed(station, "time,heat", "02/03/2026 10:00,2")
-        await_words(station, "--dates dmy")
-        assert station.wait() == 1
+    for written, option in ("02/03/2026 10:00", "--dates dmy"), ("2026-03-02 24:00", "--midnight end"):
+        station = begin(cluster, "station", "m0", *PIPED, "--state", "option.db", stdin=subprocess.PIPE)
+        with station, watched(station):
+            feed(station, "time,heat", f"{written},2")
+            await_words(station, option)
+            assert station.wait() == 1
 
 
 def a_slow_document_is_read_whole(cluster: Cluster) -> None:

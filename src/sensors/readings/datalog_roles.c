@@ -157,15 +157,12 @@ bool datalog_roles_name_time(const struct datalog_guide *guide, const struct nam
 }
 
 bool datalog_roles_is_written_time(struct slice value) {
-    char room[DATALOG_JOINED_BYTES];
     uint64_t us;
     const struct moment_style style = {.order = MOMENT_DAY_FIRST, .midnight = MOMENT_STARTS_DAY};
     if (scan_before(value, "-/: ").bytes == value.bytes &&
         memchr(value.data, '.', value.bytes) == memrchr(value.data, '.', value.bytes))
         return false;
-    return moment_in_style(value, style, &us) != STATUS_BAD_FORMAT ||
-           moment_in_style(cell_join(COLUMN_TIME, slice_of_text("2000-01-01"), value, room, sizeof room), style,
-                           &us) == STATUS_OK;
+    return moment_in_style(value, style, &us) != STATUS_BAD_FORMAT || cell_is_clock(value);
 }
 
 /* A table has a row for each reading if it has a column of values, and one that says of what. A format says so itself. InfluxDB's tags

@@ -45,14 +45,10 @@ int guide_options_read_times(const struct invocation *invocation, uint32_t first
             invocation,
             "--timezone takes UTC, an offset like +02:00, or a name like Europe/Berlin that this system knows, not \"%s\"",
             zone);
-    int code = option_word(invocation, first + 1, orders, orders[0], &order);
-    if (code == COMMAND_DONE && option_given(invocation, first + 1))
-        ret_style->order = order[0] == 'd'   ? MOMENT_DAY_FIRST
-                           : order[0] == 'm' ? MOMENT_MONTH_FIRST
-                                             : MOMENT_YEAR_FIRST;
-    if (code == COMMAND_DONE) code = option_word(invocation, first + 2, ends, ends[0], &end);
-    if (code == COMMAND_DONE && option_given(invocation, first + 2))
-        ret_style->midnight = end[0] == 'e' ? MOMENT_ENDS_DAY : MOMENT_STARTS_DAY;
+    int code = option_word(invocation, first + 1, orders, NULL, &order);
+    if (order != NULL) (void)moment_set_order(ret_style, order);
+    if (code == COMMAND_DONE) code = option_word(invocation, first + 2, ends, NULL, &end);
+    if (code == COMMAND_DONE && end != NULL) (void)moment_set_midnight(ret_style, end);
     return code;
 }
 

@@ -109,7 +109,6 @@ static const char *list_set_check_value(enum list_setting setting, const char *v
 
 /* A zone's name would hold for the whole process. */
 static const char *list_set_take_rule(struct list_description *list, enum list_setting setting, const char *value) {
-    int order = scan_rank(slice_of_text(value), "dmy mdy ymd");
     if (list->guide == NULL) list->guide = calloc(1, sizeof *list->guide);
     CHECK(list->guide != NULL);
     list->guide_digest = list_set_digest(list->guide_digest + setting, value);
@@ -120,15 +119,9 @@ static const char *list_set_take_rule(struct list_description *list, enum list_s
         return scan_begins(slice_of_text(value), "+-") && moment_set_zone(&list->guide->times, value)
                    ? NULL
                    : "`timezone` takes an offset like +02:00";
-    if (setting == LIST_MIDNIGHT) {
-        list->guide->times.midnight = scan_is(slice_of_text(value), "end") ? MOMENT_ENDS_DAY : MOMENT_STARTS_DAY;
-        return scan_is(slice_of_text(value), "end start") ? NULL : "`midnight` takes end or start";
-    }
-    if (order >= 0)
-        list->guide->times.order = order == 0   ? MOMENT_DAY_FIRST
-                                   : order == 1 ? MOMENT_MONTH_FIRST
-                                                : MOMENT_YEAR_FIRST;
-    return order >= 0 ? NULL : "`dates` takes dmy, mdy or ymd";
+    if (setting == LIST_MIDNIGHT)
+        return moment_set_midnight(&list->guide->times, value) ? NULL : "`midnight` takes end or start";
+    return moment_set_order(&list->guide->times, value) ? NULL : "`dates` takes dmy, mdy or ymd";
 }
 
 /* A comment begins a word, and none is within quotes. Texts that are only shown may have a semicolon anywhere. */
@@ -161,7 +154,8 @@ static const char *list_set_take_setting(struct list_set_parser *parser, struct 
     }
     if (setting < 0) return "unknown setting; `man credimus-feed` has those of a list";
     uint32_t *given = &parser->given[list - parser->draft->lists];
-    if (setting < LIST_COLUMN && (*given >> setting & 1) != 0) return "this setting is given twice";
+    const bool may_repeat = setting >= LIST_COLUMN && setting <= LIST_ONLY;
+    if (!may_repeat && (*given >> setting & 1) != 0) return "this setting is given twice";
     *given |= UINT32_C(1) << setting;
     const char *wrong = text.bytes > 0 ? list_set_check_value((enum list_setting)setting, value) : NULL;
     if (wrong != NULL) return wrong;

@@ -32,7 +32,7 @@ enum list_setting {
     LIST_TIMEOUT,
     LIST_DATES, /* from here on, how it is read */
     LIST_TIMEZONE,
-    LIST_COLUMN, /* from here on, they may be repeated */
+    LIST_COLUMN, /* these three may be repeated */
     LIST_MAP,
     LIST_ONLY,
     LIST_MIDNIGHT,

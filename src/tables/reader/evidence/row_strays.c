@@ -22,13 +22,7 @@ enum { STRAYS_KEY_BYTES = 4 * SUBJECT_BYTES_MAX, STRAYS_QUANTITY_BITS = 8 };
 
 /* Values. */
 
-static bool strays_is_clock(struct slice word) {
-    char room[WORDS_BYTES_MAX];
-    uint64_t us;
-    return scan_has(word, ":") &&
-           moment_in_style(cell_join(COLUMN_TIME, slice_of_text("2000-01-01"), word, room, sizeof room),
-                           (struct moment_style){.midnight = MOMENT_STARTS_DAY}, &us) == STATUS_OK;
-}
+static bool strays_is_clock(struct slice word) { return scan_has(word, ":") && cell_is_clock(word); }
 
 static bool strays_is_area(struct slice word) {
     return scan_is(scan_until(&word, "/"), STRAYS_AREAS) && word.bytes > 0;

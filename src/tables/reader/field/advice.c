@@ -7,6 +7,7 @@
 #include "base/num.h"
 #include "reader/field/names.h"
 #include "text/scan.h"
+#include "text/words.h"
 
 #define ADVICE_PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+.:=/@"
 
@@ -80,6 +81,13 @@ struct slice cell_join(enum column_role role, struct slice first, struct slice s
     memcpy(room + (is_reversed ? 0 : first.bytes + 1), second.data, second.bytes);
     room[is_reversed ? second.bytes : first.bytes] = role == COLUMN_TIME ? ' ' : '/';
     return slice_of(room, first.bytes + 1 + second.bytes);
+}
+
+bool cell_is_clock(struct slice value) {
+    char room[WORDS_BYTES_MAX];
+    uint64_t us;
+    return moment_in_style(cell_join(COLUMN_TIME, slice_of_text("2000-01-01"), value, room, sizeof room),
+                           (struct moment_style){.midnight = MOMENT_STARTS_DAY}, &us) == STATUS_OK;
 }
 
 enum status advice_refuse(struct blame *ret_blame, const struct cell *cell, enum status status, const char *why) {

@@ -22,6 +22,8 @@ struct cell {
 
 /* The value of two columns with one role: a day and a clock, or the parts of a name. It may be in `room`, as may `first`. */
 struct slice cell_join(enum column_role role, struct slice first, struct slice second, char *room, size_t bytes);
+/* Whether it is a time of day, which a date in another column would complete. */
+bool cell_is_clock(struct slice value);
 
 /* Fills the blame with the cell and `why`, and returns `status`. */
 enum status advice_refuse(struct blame *ret_blame, const struct cell *cell, enum status status, const char *why);
