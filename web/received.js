@@ -50,7 +50,7 @@ const wordsOf = (belief) => ({
 });
 
 /** @param {any} result @returns {Record<string, Child>} */
-function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance, check, report, answerNames }) {
+function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance, check, report, answerNames = [] }) {
   if (report) return provenFacts(report, answerNames);
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
   if (claim === 'list') return { Proves: 'A complete list', ...about };
@@ -117,8 +117,10 @@ export function receivedView() {
     const own = { file: memory.received, generation: trust.generation, finding: { state: 'wait', says: 'Checking the certificate…' } };
     last = own;
     own.finding = await examine(own.file).catch((error) => ({ state: 'none', says: sentence(error.message) }));
+    want('redraw');
     const { result } = own.finding;
-    if (result?.report) result.answerNames = await readJson(`/v1/questions/${result.report.question}`).then((json) => readQuestion(json).hypotheses).catch(() => []);
+    if (!result?.report) return;
+    result.answerNames = await readJson(`/v1/questions/${result.report.question}`).then((json) => readQuestion(json).hypotheses).catch(() => []);
     want('redraw');
   }
   return {

@@ -123,8 +123,13 @@ pageTest('a report has a proof, which a row that differs from it fails', async (
   await shot(page, 'report-proof');
   assert.equal((await downloadAndRun(page, 'Download the proof', 'verify', '--report')).question, world.asked.decided);
   const { evidence: [{ proof }] } = await api(`questions/${world.asked.decided}/evidence`);
+  let release;
+  const held = new Promise((resolve) => { release = resolve; });
+  await page.route(`**/v1/questions/${world.asked.decided}`, (route) => held.then(() => route.continue()));
   await drop(page, 'report.cert', await (await fetchPatiently(world.url + proof)).text());
-  await see(page, '#claim', /ProvesOne member’s report, which is no verdict.*sent and logged/);
+  await see(page, '#claim', /ProvesOne member’s report, which is no verdict.*answer 1.*sent and logged/);
+  release();
+  await see(page, '#claim', 'The names are this member’s word');
   await shot(page, 'received-report');
   let lie;
   await edit(page, `questions/${world.asked.decided}/evidence*`, ({ evidence }) => evidence.forEach((one) => Object.assign(one, lie)));
