@@ -39,6 +39,9 @@ def blank_home(member: Member, change: Callable[[dict], object]) -> Path:
 def wrong_geneses(member: Member) -> None:
     stranger = base64.b64encode(bytes(range(32))).decode()
     member.node.stop()
+    # A node that is killed in its first moment may leave a database half made.
+    for database in member.node.home.glob("data/*.db"):
+        shutil.rmtree(database)
     member.cluster.run("cometbft", "init", member.directory)
     for words, change in {
         "another chain": lambda genesis: genesis.update(chain_id="other"),
