@@ -32,8 +32,8 @@ function valuesOf({ said }, names) {
 /** @type {(question: string, report: any) => string} */
 const fileNameOf = (question, { name, seq, itemIndex }) => `report-${question.slice(0, 8)}-${name.replace(/[^\w-]/g, '_')}-${seq}-${itemIndex}.cert`;
 
-/** @param {any} report @param {string[]} names of its question's answers @returns {Record<string, Child>} */
-export const provenFacts = (report, names) => ({
+/** @param {any} report @param {string[]} [names] of its question's answers, once they have arrived @returns {Record<string, Child>} */
+export const provenFacts = (report, names = []) => ({
   Proves: 'One member’s report, which is no verdict', Author: theirs(report.name), Question: html('code', {}, report.question),
   Observation: theirs(report.observation), Topic: report.about?.topic, Subject: report.about && theirs(report.about.subject), ...valuesOf(report, names),
   Reach: report.marks && ['The subject itself', 'With the names below', 'Only the names below'][Number(report.marks.reach)],

@@ -50,7 +50,7 @@ const wordsOf = (belief) => ({
 });
 
 /** @param {any} result @returns {Record<string, Child>} */
-function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance, check, report, answerNames = [] }) {
+function claimOf({ claim, belief, subject, topic, isCalibration, checkpoint, entry, assurance, check, report, answerNames }) {
   if (report) return provenFacts(report, answerNames);
   const about = topic && { Topic: topic.name, Marking: `TLP:${topic.marking.toUpperCase()}` };
   if (claim === 'list') return { Proves: 'A complete list', ...about };
