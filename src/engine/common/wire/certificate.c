@@ -55,7 +55,7 @@ static void certificate_put_text(struct writer *writer, const char *word, struct
 }
 
 static void certificate_put_lines(struct writer *writer, struct slice lines) {
-    if (lines.bytes > 0) writer_put(writer, lines.data, lines.bytes);
+    if (lines.data != NULL) writer_put(writer, lines.data, lines.bytes);
 }
 
 void certificate_put_lookup(struct writer *writer, const struct list_lookup *lookup) {
