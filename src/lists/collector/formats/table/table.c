@@ -121,7 +121,7 @@ static enum status table_take_kind(struct report_table *table, struct meaning *m
     return STATUS_OK;
 }
 
-/* In a guessed column, 24:30 has no other reading than that of a clock whose day starts at 24:00. */
+/* In a guessed column, 24:30 counts as the time of a clock whose day starts at 24:00. */
 static bool table_guess_time(struct slice text, struct moment_style style, uint64_t *ret_us) {
     style.settles_clock_changes = true;
     if (moment_in_style(text, style, ret_us) == STATUS_OK) return true;
@@ -138,7 +138,7 @@ static void table_take_latest_time(const struct report_table *table, struct slic
     if (table_guess_time(text, style, ret_us)) return; /* only its hour was in doubt */
     for (style.order = MOMENT_DAY_FIRST; style.order <= MOMENT_YEAR_FIRST; style.order++)
         if (table_guess_time(text, style, &us) && us <= horizon_us && us > latest_us) latest_us = us;
-    if (latest_us > 0) *ret_us = latest_us < now_us ? latest_us : now_us;
+    if (latest_us > 0) *ret_us = num_min_u64(latest_us, now_us);
 }
 
 static enum status table_take_time(struct report_table *table, uint64_t *ret_us) {
